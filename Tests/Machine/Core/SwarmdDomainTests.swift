@@ -76,6 +76,14 @@ import Testing
         #expect(reader.text(at: "/domain/metadata/*/@store") == "/s")
     }
 
+    @Test func `a fork is restored without the memory file of its template`() {
+        var fork = domain(disk)
+        fork.memory = .init(path: "/p/a,b/template.ram", isWritten: false)
+        let arguments = XMLReader(DomainXML.withoutMemoryFile(fork.text))?.texts(at: "//*[local-name()='arg']/@value")
+        // The saved pages belong to the block with this name.
+        #expect(arguments == ["-object", "memory-backend-ram,id=ram0,size=512M", "-machine", "memory-backend=ram0"])
+    }
+
     @Test(arguments: ["switch-swarmd", "inject"])
     func `machines of every release can change to another swarmd`(_ program: String) async throws {
         let folder = try TemporaryFolder()

@@ -52,8 +52,8 @@ struct DockerContext: Sendable {
         let managers = Set(lab.topology.managers.map(\.name))
         for name in running.filter(managers.contains) + running.filter({ !managers.contains($0) }) {
             let fleet = lab.fleet
-            let info = try? await withTimeout(.seconds(5)) { try await fleet.swarm(of: name).info() }
-            if info?.controlAvailable ?? false { return name }
+            let state = try? await withTimeout(.seconds(5)) { try await fleet.swarm(of: name).availability() }
+            if state == "active/manager" { return name }
         }
         return running.first
     }

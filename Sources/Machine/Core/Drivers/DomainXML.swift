@@ -223,6 +223,19 @@ extension DomainXML {
         return reader.document.rootElement()?.xmlString ?? xml
     }
 
+    /// Returns the XML of a fork with anonymous memory instead of its template's file.
+    ///
+    /// A restore overwrites all pages. With the file, the kernel would first copy each of them, and could not use huge pages.
+    static func withoutMemoryFile(_ xml: String) -> String {
+        guard let reader = XMLReader(xml) else { return xml }
+        for value in reader.elements(at: "/domain/*[local-name()='commandline']/*").compactMap({ $0.attribute(forName: "value") })
+        {
+            guard let match = value.stringValue?.prefixMatch(of: #/memory-backend-file,(id=ram0,size=\d+M),/#) else { continue }
+            value.stringValue = "memory-backend-ram,\(match.1)"
+        }
+        return reader.document.rootElement()?.xmlString ?? xml
+    }
+
     static func swarmdDisks(in xml: String) -> [SwarmdAttachment] {
         guard let reader = XMLReader(xml) else { return [] }
         let disks = "/domain/devices/disk"

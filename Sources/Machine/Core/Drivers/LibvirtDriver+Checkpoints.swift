@@ -90,7 +90,7 @@ extension LibvirtDriver {
         if !saved.isOff {
             let memory = try saved.volume.path
             let definition = DomainXML.replacingDisk(in: try connection.savedDomainXML(in: memory), with: layer)
-            try connection.restoreDomainPaused(from: memory, xml: definition)
+            try connection.restoreDomainPaused(from: memory, xml: DomainXML.withoutMemoryFile(definition))
         }
         try removeUnusedLayers(connection)
     }

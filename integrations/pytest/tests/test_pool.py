@@ -1,10 +1,10 @@
 """Tests of the pool of swarms, with swarms that only note what happens to them."""
 
+import os
 from pathlib import Path
 
 import pytest
-from pytest_swarmlab import pool
-from pytest_swarmlab.swarm import CommandFailed
+from pytest_swarmlab import CommandFailed, pool
 
 
 class FakeSwarm:
@@ -38,7 +38,7 @@ class FakeSwarm:
 @pytest.fixture
 def fake(monkeypatch: pytest.MonkeyPatch) -> type[FakeSwarm]:
     monkeypatch.setattr(pool, "Swarm", FakeSwarm)
-    monkeypatch.setattr(pool, "remove_abandoned", lambda: None)
+    monkeypatch.setattr(pool, "run", lambda *command: "")
     FakeSwarm.log, FakeSwarm.is_light, FakeSwarm.fails_to_reset, FakeSwarm.saved = [], False, False, []
     return FakeSwarm
 
@@ -74,6 +74,20 @@ def test_each_test_gets_new_light_machines(fake: type[FakeSwarm]) -> None:
 def test_a_swarm_that_cannot_be_reset_is_replaced(fake: type[FakeSwarm]) -> None:
     fake.fails_to_reset = True
     assert use(spares=1, tests=3)[2] == "3"
+
+
+def test_swarms_of_a_killed_run_are_removed_even_if_they_are_locked_at_first(monkeypatch: pytest.MonkeyPatch) -> None:
+    attempts: list[str] = []
+
+    def run(*command: str) -> str:
+        if command == ("lab", "ls"):
+            return f"cluster 3/3 up c.yaml pytest-99999999-gw0-1  \ncluster 3/3 up c.yaml pytest-{os.getpid()}-main-1\n"
+        attempts.append(command[3])
+        raise CommandFailed("another lab command is using the lab")
+
+    monkeypatch.setattr(pool, "run", run)
+    pool.Pool(Path("cluster.yaml"), "main", 0, resets=False).close()
+    assert attempts == ["pytest-99999999-gw0-1"] * 2
 
 
 def test_swarms_that_are_left_up_are_not_removed(fake: type[FakeSwarm]) -> None:

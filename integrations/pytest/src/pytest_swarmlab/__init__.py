@@ -1,6 +1,8 @@
 """Tests on a real Docker Swarm."""
 
-from .swarm import CommandFailed, Machine, Swarm
+from .commands import CommandFailed
+from .machine import Machine
+from .swarm import Swarm
 from .watch import Answer, Watch
 
 __all__ = ["Answer", "CommandFailed", "Machine", "Swarm", "Watch"]

@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+import shlex
+import shutil
+import time
 from collections.abc import Generator, Iterator
-from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
 import pytest
 
 # Every test run on the computer loads this file, so it imports nothing else until a test needs a swarm.
 if TYPE_CHECKING:
+    from pluggy import Result
+
     from .pool import Pool
     from .swarm import Swarm
 
-failed = pytest.StashKey[bool]()
+kept = pytest.StashKey["Swarm"]()
+started = pytest.StashKey[float]()
 current = pytest.StashKey["Swarm"]()
 
 
@@ -24,7 +29,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         "--swarmlab-fresh", choices=["test", "module", "session"], default="test", help="how long tests share a swarm (default: test)"
     )
     group.addoption("--swarmlab-spares", type=int, default=1, metavar="N", help="swarms to prepare while another is tested (default: 1)")
-    group.addoption("--swarmlab-keep", action="store_true", help="keep the swarms of failed tests")
+    group.addoption("--swarmlab-keep", action="store_true", help="keep the swarms of failed tests until the next test run")
     group.addoption(
         "--swarmlab-artifacts", metavar="DIR", help="write logs, tasks and a picture of the cluster to this folder after each failed test"
     )
@@ -43,15 +48,24 @@ def scope(fixture_name: str, config: pytest.Config) -> Literal["function", "modu
 
 @pytest.fixture(scope="session")
 def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
+    from .commands import CommandFailed, run
     from .pool import Pool
 
     file = request.config.getoption("--swarmlab")
     if not file:
         pytest.fail("the fixture `swarm` needs machines: name a lab file with --swarmlab FILE", pytrace=False)
+    if not shutil.which("lab"):
+        pytest.fail("the fixture `swarm` needs the program lab: install the package swarmlab, or add its folder to PATH", pytrace=False)
+    # Tests may change the current folder.
+    path = (request.config.invocation_params.dir / file).resolve()
+    try:
+        run("lab", "validate", str(path))
+    except CommandFailed as error:
+        raise pytest.fail.Exception(str(error), pytrace=False) from None
     worker = getattr(request.config, "workerinput", {}).get("workerid", "main")
     # A spare only pays if every test gets a fresh swarm.
     resets = request.config.getoption("--swarmlab-fresh") == "test"
-    pool = Pool(Path(file).resolve(), worker, request.config.getoption("--swarmlab-spares") if resets else 0, resets)
+    pool = Pool(path, worker, max(0, request.config.getoption("--swarmlab-spares")) if resets else 0, resets)
     yield pool
     pool.close()
 
@@ -63,33 +77,34 @@ def swarm(request: pytest.FixtureRequest, swarmlab_pool: Pool) -> Iterator[Swarm
     request.config.stash[current] = swarm
     yield swarm
     del request.config.stash[current]
-    keeps = request.config.getoption("--swarmlab-keep") or request.config.getoption("--swarmlab-on-failure") == "checkpoint"
-    if keeps and request.node.stash.get(failed, False):
+    if request.config.stash.get(kept, None) is swarm:
         swarmlab_pool.leave(swarm)
-        print(f"The swarm remains: lab open --instance {swarm.instance} {swarm.file}")
     else:
         swarmlab_pool.give_back(swarm)
 
 
-@pytest.hookimpl(wrapper=True)
-def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+# The newer `wrapper=True` would break every test run with the pluggy of Debian 12.
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Result[pytest.TestReport], None]:
     """Adds the state of the swarm to the report of a failed test."""
-    report = yield
+    report = (yield).get_result()
     swarm = item.config.stash.get(current, None)
     # The test itself may only use fixtures that use the swarm.
-    if swarm is None or "swarm" not in getattr(item, "fixturenames", ()) or report.when == "teardown" or not report.failed:
-        return report
-    item.stash[failed] = True
-    if item.parent is not None:
-        item.parent.stash[failed] = True
-    import subprocess
+    if swarm is None or "swarm" not in getattr(item, "fixturenames", ()):
+        return
+    # The journals begin with the fixtures, which often deploy the service.
+    start = item.stash.setdefault(started, call.start)
+    if report.failed and report.when != "teardown":
+        add_evidence(report, swarm, item.config, time.time() - start)
 
-    from .swarm import CommandFailed
 
-    artifacts = item.config.getoption("--swarmlab-artifacts")
-    checkpoint = item.config.getoption("--swarmlab-on-failure") == "checkpoint"
+def add_evidence(report: pytest.TestReport, swarm: Swarm, config: pytest.Config, seconds: float) -> None:
+    from .commands import CommandFailed
+
+    artifacts = config.getoption("--swarmlab-artifacts")
+    checkpoint = config.getoption("--swarmlab-on-failure") == "checkpoint"
     try:
-        folder = swarm.evidence(item.nodeid, call.duration, artifacts, checkpoint)
+        folder = swarm.evidence(report.nodeid, seconds, artifacts and str(config.invocation_params.dir / artifacts), checkpoint)
         summary = (folder / "failure.txt").read_text()
         report.sections.append(("swarm", f"{summary}\n{(folder / 'swarm.txt').read_text()}"))
         report.sections += [
@@ -97,6 +112,9 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
         ]
         if artifacts:
             (folder / "failure.txt").write_text(f"{summary}\n{report.longreprtext}\n")
-    except (CommandFailed, OSError, subprocess.SubprocessError) as error:
+    except (CommandFailed, OSError) as error:
         report.sections.append(("swarm", f"no evidence: {error}"))
-    return report
+    if checkpoint or config.getoption("--swarmlab-keep"):
+        config.stash[kept] = swarm
+        lab = shlex.join(["--instance", swarm.instance, str(swarm.file)])
+        report.sections.append(("the swarm remains until the next test run", f"See it: lab open {lab}\nRemove it: lab down {lab}"))

@@ -3,10 +3,12 @@
 import os
 import re
 import threading
-from concurrent.futures import Future, ThreadPoolExecutor, wait
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 
-from .swarm import CommandFailed, Swarm, lab, process_exists
+from .commands import CommandFailed, run
+from .swarm import Swarm
 
 
 class Pool:
@@ -22,10 +24,10 @@ class Pool:
         self._threads = ThreadPoolExecutor(spares + 2, thread_name_prefix="swarmlab")
         self._ready: list[Future[Swarm]] = []
         self._used: list[Swarm] = []
-        self._removals: list[Future[None]] = []
         self._swarms: set[Swarm] = set()
         self._lock = threading.Lock()
-        remove_abandoned()
+        self._abandoned = abandoned_labs()
+        remove(self._abandoned)
 
     def _create(self) -> Swarm:
         with self._lock:
@@ -50,9 +52,10 @@ class Pool:
         return swarm
 
     def _remove(self, swarm: Swarm) -> None:
-        with self._lock:
-            self._swarms.discard(swarm)
-        swarm.remove()
+        # If this fails or is interrupted, `close` tries again.
+        with suppress(CommandFailed):
+            swarm.remove()
+            self.leave(swarm)
 
     def take(self) -> Swarm:
         """Returns a fresh swarm, and begins to prepare the next ones."""
@@ -60,7 +63,8 @@ class Pool:
             self._ready.append(self._threads.submit(self._create))
         swarm = self._ready.pop(0).result()
         # Not earlier, because the test was waiting for the processors.
-        self._removals += [self._threads.submit(self._remove, used) for used in self._used]
+        for used in self._used:
+            self._threads.submit(self._remove, used)
         self._used = []
         return swarm
 
@@ -77,23 +81,21 @@ class Pool:
 
     def close(self) -> None:
         """Removes all swarms that are left."""
-        for future in self._ready:
-            future.cancel()
-        wait(self._ready)
-        wait(self._removals)
-        removals = [self._threads.submit(self._remove, swarm) for swarm in list(self._swarms)]
-        for removal in self._removals + removals:
-            removal.result()
-        self._threads.shutdown()
+        self._threads.shutdown(cancel_futures=True)
+        with ThreadPoolExecutor() as threads:
+            list(threads.map(Swarm.remove, self._swarms))
+        # At the start, commands of a killed run may still have used its swarms.
+        remove(self._abandoned)
 
 
-def remove_abandoned() -> None:
-    """Removes the swarms of test runs that were killed."""
-    try:
-        lines = lab("ls").splitlines()
-    except CommandFailed:
-        return
-    for line in lines:
-        found = re.search(r"^(\S+) .* (pytest-(\d+)-\S+)$", line)
-        if found and not process_exists(int(found[3])):
-            lab("down", "--instance", found[2], found[1])
+def abandoned_labs() -> list[tuple[str, str]]:
+    """Name and instance of the labs of test runs that were killed, or have kept them."""
+    labs = re.findall(r"^(\S+) .* (pytest-(\d+)-\S+) *$", run("lab", "ls"), re.MULTILINE)
+    return [(name, instance) for name, instance, process in labs if not Path("/proc", process).exists()]
+
+
+def remove(labs: list[tuple[str, str]]) -> None:
+    for name, instance in labs:
+        # Other workers and test runs do the same.
+        with suppress(CommandFailed):
+            run("lab", "down", "--instance", instance, name)

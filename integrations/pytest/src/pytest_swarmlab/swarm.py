@@ -2,7 +2,6 @@
 
 import json
 import math
-import os
 import re
 import shlex
 import subprocess
@@ -10,117 +9,26 @@ import tempfile
 import time
 import uuid
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, TypeVar
 
+from .commands import CommandFailed, run
+from .machine import TIMEOUT, Machine
 from .watch import Watch
 
 if TYPE_CHECKING:
     import docker
 
-TIMEOUT = 60.0
+Result = TypeVar("Result")
+
 FRESH = "pytest-fresh"
 """The checkpoint of a swarm that no test has used."""
+MANAGER_TIMEOUT = 20.0
+"""Seconds until the next manager is asked."""
 
-
-class CommandFailed(AssertionError):
-    """A command ended with the wrong status."""
-
-
-def lab(*arguments: str, timeout: float = 900) -> str:
-    """Runs `lab` and returns its output."""
-    done = subprocess.run(["lab", *arguments], capture_output=True, text=True, timeout=timeout, check=False)
-    if done.returncode != 0:
-        raise CommandFailed(f"lab {shlex.join(arguments)} ended with {done.returncode}:\n{done.stdout[-2000:]}{done.stderr[-2000:]}")
-    return done.stdout
-
-
-class Machine:
-    """A machine of the swarm."""
-
-    def __init__(self, swarm: "Swarm", name: str) -> None:
-        self.name = name
-        self._swarm = swarm
-
-    def __repr__(self) -> str:
-        return f"<machine {self.name}>"
-
-    @property
-    def ip(self) -> str:
-        return self._swarm.address(self.name)
-
-    def execute(self, command: str, timeout: float = TIMEOUT) -> tuple[int, str]:
-        """Runs a command in a shell, and returns its exit status and output."""
-        done = subprocess.run(
-            ["ssh", *self._swarm.ssh_options, self.name, command],
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            errors="replace",
-            timeout=timeout,
-            check=False,
-        )
-        return done.returncode, done.stdout
-
-    def succeed(self, command: str, timeout: float = TIMEOUT) -> str:
-        status, output = self.execute(command, timeout)
-        if status != 0:
-            raise CommandFailed(f"{self.name}: `{command}` ended with {status}:\n{output[-4000:]}")
-        return output
-
-    def fail(self, command: str, timeout: float = TIMEOUT) -> str:
-        status, output = self.execute(command, timeout)
-        if status == 0:
-            raise CommandFailed(f"{self.name}: `{command}` succeeded:\n{output[-4000:]}")
-        return output
-
-    def wait_until_succeeds(self, command: str, timeout: float = TIMEOUT) -> str:
-        return self._repeat(command, timeout, lambda status: status == 0)
-
-    def wait_until_fails(self, command: str, timeout: float = TIMEOUT) -> str:
-        return self._repeat(command, timeout, lambda status: status != 0)
-
-    def _repeat(self, command: str, timeout: float, is_right: Callable[[int], bool]) -> str:
-        end = time.monotonic() + timeout
-        while True:
-            status, output = self.execute(command, max(1, end - time.monotonic()))
-            if is_right(status):
-                return output
-            if time.monotonic() > end:
-                raise CommandFailed(f"{self.name}: `{command}` still ended with {status} after {timeout:g} s:\n{output[-4000:]}")
-            time.sleep(0.25)
-
-    def wait_for_unit(self, name: str, timeout: float = TIMEOUT) -> None:
-        self.wait_until_succeeds(f"sudo systemctl is-active --quiet {shlex.quote(name)}", timeout)
-
-    def wait_for_open_port(self, port: int, timeout: float = TIMEOUT) -> None:
-        self.wait_until_succeeds(f"bash -c '</dev/tcp/127.0.0.1/{port}'", timeout)
-
-    def wait_for_closed_port(self, port: int, timeout: float = TIMEOUT) -> None:
-        self.wait_until_fails(f"bash -c '</dev/tcp/127.0.0.1/{port}'", timeout)
-
-    def wait_for_file(self, path: str, timeout: float = TIMEOUT) -> None:
-        self.wait_until_succeeds(f"test -e {shlex.quote(path)}", timeout)
-
-    def copy_from_host(self, source: str | Path, target: str) -> None:
-        subprocess.run(["scp", "-r", *self._swarm.ssh_options, str(source), f"{self.name}:{target}"], check=True, capture_output=True)
-
-    def copy_from_machine(self, source: str, target: str | Path) -> None:
-        subprocess.run(["scp", "-r", *self._swarm.ssh_options, f"{self.name}:{source}", str(target)], check=True, capture_output=True)
-
-    def kill(self, process: str | None = None) -> None:
-        """Cuts the power, or kills a process: the name of a systemd unit or of a program."""
-        self._swarm.lab("fault", "kill", self.name, *(["--process", process] if process else []))
-
-    def stop(self) -> None:
-        """Shuts the machine down."""
-        self._swarm.lab("fault", "stop", self.name)
-
-    def start(self) -> None:
-        """Starts the machine, and waits for its engine."""
-        self._swarm.lab("fault", "start", self.name)
+# A failure points at the line of the test.
+__tracebackhide__ = True
 
 
 class Swarm:
@@ -129,17 +37,18 @@ class Swarm:
     def __init__(self, file: Path, instance: str) -> None:
         self.file = file
         self.instance = instance
-        self.name = ""
         self._folder = tempfile.TemporaryDirectory(prefix="swarm-")
         self.ssh_options: list[str] = []
         self._addresses: dict[str, str] = {}
+        #: All machines, in the order in which they are likely to answer as a manager.
+        self._candidates: list[str] = []
         self.can_reset = False
 
     # MARK: the lab
 
     def lab(self, verb: str, *arguments: str) -> str:
         """Runs a command of `lab` on this swarm."""
-        return lab(verb, "--instance", self.instance, self.name or str(self.file), *arguments)
+        return run("lab", verb, "--instance", self.instance, str(self.file), *arguments)
 
     def create(self, with_checkpoint: bool = False) -> None:
         self.lab("up")
@@ -156,6 +65,7 @@ class Swarm:
         self.rewind(FRESH)
 
     def remove(self) -> None:
+        self.disconnect(*self._addresses)
         self.lab("down")
         self._folder.cleanup()
 
@@ -163,23 +73,24 @@ class Swarm:
         """Reads the addresses of the machines. Each keeps the one with which it was created."""
         machines = json.loads(self.lab("status", "--format", "json"))
         self._addresses = {machine["machine"]: machine["address"] for machine in machines}
+        self._candidates = [machine["machine"] for machine in sorted(machines, key=lambda machine: machine["role"] != "manager")]
         configuration = Path(self._folder.name) / "config"
         configuration.write_text(self.lab("ssh-config"))
         # One connection for all commands: a login takes longer than most of them.
         self.ssh_options = ["-F", str(configuration), "-o", "ControlMaster=auto", "-o", "ControlPersist=60"]
-        self.ssh_options += ["-o", f"ControlPath={self._folder.name}/%C"]
+        self.ssh_options += ["-o", f"ControlPath={self._folder.name}/%h"]
+        # A machine that restarts, or that a test cuts off, does not close its connection.
+        self.ssh_options += ["-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=6", "-o", "ConnectionAttempts=1"]
 
     def load(self, image: str) -> None:
         """Makes an image of the local Docker or Podman available to the machines."""
-        lab("load", "--instance", self.instance, image)
+        run("lab", "load", "--instance", self.instance, image)
 
     def checkpoint(self, name: str) -> None:
         self.lab("checkpoint", name)
 
     def rewind(self, name: str) -> None:
-        for machine in self._addresses:
-            # The machine forgets the shared connection, and commands would wait for it.
-            subprocess.run(["ssh", *self.ssh_options, "-O", "exit", machine], capture_output=True, check=False)
+        self.disconnect(*self._addresses)
         self.lab("rewind", name)
 
     # MARK: machines
@@ -198,28 +109,47 @@ class Swarm:
             self._refresh()
         return self._addresses[name]
 
-    def _managers(self) -> Iterator[Machine]:
-        """Machines that answer as managers."""
-        for machine in self.machines:
-            if machine.execute("docker node ls --quiet")[0] == 0:
-                yield machine
+    def is_connected(self, name: str) -> bool:
+        return self._control("check", name)
+
+    def disconnect(self, *names: str) -> None:
+        """Closes the connections to machines that forget them, because commands would wait for an answer."""
+        for name in names:
+            self._control("exit", name)
+
+    def _control(self, request: str, name: str) -> bool:
+        """Sends a request to the ssh that holds the connection to a machine."""
+        return subprocess.run(["ssh", *self.ssh_options, "-O", request, name], capture_output=True, check=False).returncode == 0
+
+    def _ask_manager(self, command: str) -> tuple[Machine, str] | None:
+        """Runs a command on one machine after the other until it succeeds."""
+        for name in self._candidates:
+            with suppress(CommandFailed):
+                output = self[name].succeed(command, MANAGER_TIMEOUT)
+                self._candidates = [name, *(other for other in self._candidates if other != name)]
+                return self[name], output
+        return None
+
+    def _nodes(self, column: str, value: str) -> list[str]:
+        """The host names of the nodes with this value in `docker node ls`. Empty if no manager answers."""
+        answer = self._ask_manager(f"docker node ls --format '{{{{.Hostname}}}} {{{{.{column}}}}}'")
+        rows = [line.partition(" ") for line in answer[1].splitlines()] if answer else []
+        return [name for name, _, cell in rows if cell.lower() == value.lower()]
 
     @property
     def leader(self) -> Machine:
-        for manager in self._managers():
-            names = manager.succeed("docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'")
-            for line in names.splitlines():
-                if line.endswith(" Leader"):
-                    return self[line.split()[0]]
-        raise CommandFailed("no manager answers")
+        """The manager that leads. Waits for the end of an election."""
+        return self[self.wait_until(lambda: self._nodes("ManagerStatus", "Leader"), reason="the swarm has no leader")[0]]
 
     @property
     def docker(self) -> "docker.DockerClient":
-        """A client of the Docker SDK for Python, connected to the first manager."""
+        """A client of the Docker SDK for Python, connected to a manager that answers."""
         import docker
         import docker.tls
 
-        values = dict(re.findall(r'export (\w+)="(.*)"', self.lab("env")))
+        answer = self._ask_manager("docker node ls --quiet")
+        variables = self.lab("env", *(["--on", answer[0].name] if answer else []))
+        values = dict(re.findall(r'export (\w+)="(.*)"', variables))
         folder = Path(values["DOCKER_CERT_PATH"])
         tls = docker.tls.TLSConfig(
             client_cert=(str(folder / "cert.pem"), str(folder / "key.pem")), ca_cert=str(folder / "ca.pem"), verify=True
@@ -232,36 +162,30 @@ class Swarm:
 
     # MARK: waiting
 
-    def wait_until(self, condition: Callable[[], Any], timeout: float = TIMEOUT, reason: str = "the condition is not true") -> None:
+    def wait_until(self, condition: Callable[[], Result], timeout: float = TIMEOUT, reason: str = "the condition is not true") -> Result:
+        """Repeats a function until its result is true, and returns that."""
         end = time.monotonic() + timeout
-        while not condition():
+        while not (result := condition()):
             if time.monotonic() > end:
                 raise CommandFailed(f"{reason} after {timeout:g} s\n{self.report()}")
             time.sleep(0.25)
+        return result
 
     def wait_for_node(self, name: str, state: str = "ready", timeout: float = TIMEOUT) -> None:
         """Waits until the swarm reports a node as `ready` or `down`."""
-
-        def is_right() -> bool:
-            for manager in self._managers():
-                states = manager.succeed(f"docker node ls --filter name={shlex.quote(name)} --format '{{{{.Status}}}}'").lower().split()
-                return state in states
-            return False
-
-        self.wait_until(is_right, timeout, f"{name} is not {state}")
+        self.wait_until(lambda: name in self._nodes("Status", state), timeout, f"{name} is not {state}")
 
     def wait_for_service(self, name: str, replicas: int, timeout: float = TIMEOUT) -> None:
         """Waits until a service has this number of running tasks on nodes that are ready."""
 
         def is_right() -> bool:
-            for manager in self._managers():
-                nodes = manager.succeed("docker node ls --format '{{.Hostname}} {{.Status}}'").split("\n")
-                ready = {line.split()[0] for line in nodes if line.endswith(" Ready")}
-                tasks = manager.execute(
-                    f"docker service ps {shlex.quote(name)} --filter desired-state=running --format '{{{{.Node}}}} {{{{.CurrentState}}}}'"
-                )[1]
-                return sum(1 for line in tasks.splitlines() if " Running " in line and line.split()[0] in ready) == replicas
-            return False
+            ready = self._nodes("Status", "Ready")
+            answer = self._ask_manager(
+                f"docker service ps {shlex.quote(name)} --filter desired-state=running --format '{{{{.Node}}}} {{{{.CurrentState}}}}'"
+            )
+            if not ready or not answer:
+                return False
+            return sum(1 for line in answer[1].splitlines() if " Running " in line and line.split()[0] in ready) == replicas
 
         self.wait_until(is_right, timeout, f"{name} does not run {replicas} times")
 
@@ -338,13 +262,3 @@ class Swarm:
 
 def _joined(machines: str | Iterable[str]) -> str:
     return machines if isinstance(machines, str) else ",".join(machines)
-
-
-def process_exists(process: int) -> bool:
-    try:
-        os.kill(process, 0)
-    except ProcessLookupError:
-        return False
-    except PermissionError:
-        pass
-    return True

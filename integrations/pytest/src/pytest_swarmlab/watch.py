@@ -1,9 +1,11 @@
 """Records who answers at an address."""
 
+import http.client
 import threading
 import time
 import urllib.error
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from types import TracebackType
 from typing import Self
@@ -17,28 +19,36 @@ class Answer:
     time: float
     #: None if nobody answered.
     text: str | None
+    #: The HTTP status; None if nobody answered.
+    status: int | None = None
 
 
 class Watch:
     """Asks an address again and again while its block runs, with a new connection each time."""
 
     def __init__(self, url: str, every: float = 0.1, timeout: float = 1) -> None:
+        if not url.startswith(("http://", "https://")):
+            raise ValueError(f"cannot watch {url!r}: begin the address with http:// or https://")
         self.url = url
         self.answers: list[Answer] = []
         self._every = every
         self._timeout = timeout
         self._start = time.monotonic()
         self._is_over = threading.Event()
-        self._thread = threading.Thread(target=self._run, daemon=True)
+        self._thread = ThreadPoolExecutor(1, thread_name_prefix="swarmlab-watch")
+        # Proxies do not reach the machines.
+        self._opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
     def __enter__(self) -> Self:
         self._start = time.monotonic()
-        self._thread.start()
+        self._requests = self._thread.submit(self._run)
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:
         self._is_over.set()
-        self._thread.join()
+        self._thread.shutdown()
+        # A watch that has failed must not look like one without an outage.
+        self._requests.result()
 
     @property
     def longest_outage(self) -> float:
@@ -54,16 +64,17 @@ class Watch:
         return longest if start is None else max(longest, self.answers[-1].time - start, self._every)
 
     def _run(self) -> None:
-        # Proxies do not reach the machines.
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        self.answers.append(self._ask())
         while not self._is_over.wait(self._every):
-            text: str | None
-            asked = time.monotonic()
-            try:
-                with opener.open(self.url, timeout=self._timeout) as response:
-                    text = response.read(65_536).decode(errors="replace")
-            except urllib.error.HTTPError as error:
-                text = str(error)
-            except OSError:
-                text = None
-            self.answers.append(Answer((asked if text is None else time.monotonic()) - self._start, text))
+            self.answers.append(self._ask())
+
+    def _ask(self) -> Answer:
+        asked = time.monotonic()
+        try:
+            with self._opener.open(self.url, timeout=self._timeout) as response:
+                text, status = response.read(65_536).decode(errors="replace"), response.status
+        except urllib.error.HTTPError as error:
+            text, status = str(error), error.code
+        except (OSError, http.client.HTTPException):
+            return Answer(asked - self._start, None)
+        return Answer(time.monotonic() - self._start, text, status)

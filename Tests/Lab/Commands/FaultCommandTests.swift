@@ -32,6 +32,19 @@ struct FaultCommandTests {
         #expect(!(await fixture.lab("status", "t").output.contains("Fault")))
     }
 
+    @Test func `heal ends the faults of some machines, or all`() async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        #expect(await fixture.lab("up", try fixture.file("name: t\nmachines: {a: manager, b: worker}")).status == 0)
+        #expect(await fixture.lab("fault", "t", "fill", "a").status == 0)
+        #expect(await fixture.lab("fault", "t", "fill", "b").status == 0)
+        #expect(await fixture.lab("heal", "t", "--on", "a").status == 0)
+        let status = await fixture.lab("status", "t").output
+        #expect(!status.contains("fill a") && status.contains("fill b"))
+        #expect(await fixture.lab("heal", "t").status == 0)
+        #expect(!(await fixture.lab("status", "t").output.contains("Fault")))
+    }
+
     @Test func `wrong options are named as they are typed`() async throws {
         let fixture = try CommandLineFixture()
         defer { fixture.end() }

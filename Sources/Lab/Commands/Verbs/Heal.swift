@@ -1,0 +1,25 @@
+import ArgumentParser
+import LabCore
+
+struct Heal: LabVerb {
+    static let configuration = CommandConfiguration(
+        abstract: "End the faults in force.", discussion: "Machines that are off stay off: lab fault start starts them.")
+
+    @OptionGroup var options: LabOptions
+
+    @Option(help: ArgumentHelp("End only the faults of these machines, separated by commas.", valueName: "machines"))
+    var on: String?
+
+    @Option(help: ArgumentHelp("End only the fault with this name.", valueName: "name"))
+    var name: String?
+
+    @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
+    var lab: String?
+
+    func run() async throws {
+        let lab = try await options.workspace(lab)
+        var fault = Fault(.heal, try on.map { try MachineSelection($0).machines(of: lab.topology) } ?? [])
+        fault.name = name
+        try await fault.apply(to: lab)
+    }
+}

@@ -13,7 +13,7 @@ Requires: qemu-system-aarch64-core
 Requires: qemu-system-x86-core
 %endif
 Requires: qemu-img, dnsmasq, e2fsprogs, openssh-clients, curl, tmux
-Recommends: swarmlab-images, libvirt-client, libvirt-daemon-lxc, zstd
+Recommends: swarmlab-images, libvirt-client, libvirt-daemon-lxc, skopeo, zstd
 
 %description
 machine is a replacement for docker-machine: it creates virtual machines with a Docker Engine in seconds. lab creates whole clusters and

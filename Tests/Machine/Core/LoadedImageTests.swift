@@ -9,6 +9,7 @@ struct LoadedImageTests {
         ("shop:dev", "library/shop", "dev", true), ("acme/shop", "acme/shop", "latest", true),
         ("docker.io/acme/shop:1", "acme/shop", "1", true), ("ghcr.io/acme/shop:1.2", "loaded/ghcr.io/acme/shop", "1.2", false),
         ("localhost:5000/shop", "loaded/localhost_5000/shop", "latest", false),
+        ("localhost/shop:dev", "library/shop", "dev", false),
     ])
     func `machines pull images by their own names where engines ask the mirror`(
         name: String, path: String, tag: String, isOnMirror: Bool

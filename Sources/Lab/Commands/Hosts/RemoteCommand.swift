@@ -127,7 +127,7 @@ struct RemoteCommand {
         try FileManager.default.createDirectory(at: archives, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: archives) }
         var words = self.words
-        for (number, image) in images.enumerated() where !FileManager.default.fileExists(atPath: image) {
+        for (number, image) in images.enumerated() where !URL(filePath: image).isFile {
             let archive = archives.appending(path: "\(number).tar").path
             guard let docker = ["docker", "podman"].first(where: { Processes.Command.path(of: $0) != nil }) else {
                 throw LabError("\(image) is no file, and this computer has neither Docker nor Podman")

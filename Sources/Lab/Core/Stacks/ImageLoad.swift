@@ -13,7 +13,7 @@ public struct ImageLoad: Sendable {
         self.events = events
     }
 
-    /// Programs that have images of their own, with the arguments that tell whether an image is there.
+    /// Programs that have images of their own.
     private static let engines = ["docker", "podman"]
 
     /// Loads archives, and images of the local Docker or Podman.
@@ -21,23 +21,33 @@ public struct ImageLoad: Sendable {
     /// - Throws: ``LabError`` if an image is nowhere.
     public func run(_ images: [String]) async throws {
         for image in images {
-            if FileManager.default.fileExists(atPath: image) {
+            if URL(filePath: image).isFile {
                 try await load(URL(filePath: image))
             } else if let engine = await engine(with: image) {
                 try await load(image, from: engine)
             } else {
                 throw LabError(
                     "there is no image \"\(image)\" in Docker or Podman here, and no such file: build it first, "
-                        + "for example with docker build --tag \(image) .")
+                        + "for example with docker build --tag \(image) ."
+                        + (await dockerProblem().map { "\nDocker says: \($0)" } ?? ""))
             }
         }
     }
 
     /// Loads those images that are on this computer, and leaves the others to the machines' registry.
     public func runWhereLocal(_ images: [String]) async throws {
-        for image in images {
+        // A saved image has another digest.
+        for image in images where !image.contains("@") {
             if let engine = await engine(with: image) { try await load(image, from: engine) }
         }
+    }
+
+    /// Returns why an installed Docker does not answer, for example because the user may not use it.
+    private func dockerProblem() async -> String? {
+        var command = Processes.Command("docker", ["version"])
+        command.timeout = .seconds(30)
+        guard let result = try? await command.run(), !result.succeeded else { return nil }
+        return result.errorText.nonEmptyLines.last
     }
 
     /// Returns the program that has an image.

@@ -23,6 +23,8 @@ public struct LoadedImage: Sendable, Equatable {
 
     /// The path of the image in the registry.
     static func repository(of name: String) -> String {
+        // Podman calls an image `localhost/shop` that was built as `shop`.
+        let name = String(name.trimmingPrefix("localhost/"))
         var path = name
         for prefix in ["docker.io/", "index.docker.io/"] where path.hasPrefix(prefix) { path.removeFirst(prefix.count) }
         let tagStart = path[(path.lastIndex(of: "/") ?? path.startIndex)...].firstIndex(of: ":")

@@ -29,6 +29,9 @@
   script:
     # The job's own login may be older than the membership in the group.
     - sg libvirt -c 'lab run "$LAB" --artifacts swarmlab --junit swarmlab/results.xml $LAB_OPTIONS'
+  after_script:
+    # No later job has this instance, so none would remove its machines.
+    - if [ "$CI_JOB_STATUS" = canceled ]; then sg libvirt -c 'lab down "$LAB"'; fi
   artifacts:
     when: always
     paths: [swarmlab]

@@ -1,5 +1,6 @@
 import Foundation
 import LabFakes
+import Synchronization
 import Testing
 
 @testable import LabCore
@@ -372,6 +373,21 @@ import Testing
         #expect(fixture.fleet.names == ["a"])
         _ = try await LabRun(fixture.workspace(withSteps)).run()
         #expect(fixture.fleet.names == ["a"])
+    }
+
+    @Test(arguments: [false, true])
+    func `run removes the lab of a killed run, unless lab up has adopted it`(isAdopted: Bool) async throws {
+        let fixture = LabFixture()
+        defer { fixture.end() }
+        let lab = try fixture.workspace(withSteps)
+        // The state during a run is what a killed one leaves.
+        let during = Mutex<LabState?>(nil)
+        _ = try await LabRun(lab) { _ in try during.withLock { $0 = try lab.store.load(lab.name) } }.run()
+        _ = try await LabUp(lab).run()
+        try lab.store.save(#require(during.withLock { $0 }))
+        if isAdopted { _ = try await LabUp(lab).run() }
+        #expect(try await LabRun(lab).run().exitStatus == 0)
+        #expect(fixture.fleet.names == (isAdopted ? ["a"] : []))
     }
 
     @Test func `run takes the lab down after failure or interruption`() async throws {

@@ -91,6 +91,8 @@ public struct LabCheckpoints: Sendable {
         try updateState { state in
             state.checkpoints.removeAll { $0.name == name }
             state.checkpoints.append(checkpoint)
+            // A user who saves the lab of a killed run wants to keep it.
+            state.isTemporary = lab.isTemporary
         }
         for machine in machines { lab.events(.machineDone(machine.name, "saved in checkpoint \"\(name)\"")) }
         return checkpoint

@@ -37,6 +37,13 @@ public struct LabDown: Sendable {
         return present
     }
 
+    /// Removes the lab if a killed run has left it. The caller holds the lab's lock, which shows that this run is over.
+    public func runIfAbandoned() async throws {
+        guard try store.load(name)?.isTemporary == true else { return }
+        events(.note("Removing lab \"\(name)\", which an interrupted run has left"))
+        _ = try await run()
+    }
+
     /// Removes machines, and continues after failures.
     ///
     /// - Returns: the machines that cannot be removed.

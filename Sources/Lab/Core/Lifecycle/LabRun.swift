@@ -36,7 +36,13 @@ public struct LabRun: Sendable {
     public func run() async throws -> RunReport {
         try checkSelection()
         try checkContainers()
+        // Single steps need what the others have left.
+        if options.from == nil, options.runner.only == nil {
+            try await LabDown(lab.name, fleet: lab.fleet, store: lab.store, events: lab.events).runIfAbandoned()
+        }
         let wasUp = try lab.store.load(lab.name) != nil
+        var lab = lab
+        lab.isTemporary = !wasUp && !options.keepsLab && !options.up.keepsOnFailure && !options.runner.failures.savesMachines
         var runner = options.runner
         if let from = options.from {
             runner.from = try await rewind(to: from)

@@ -59,6 +59,7 @@ public struct LabUp: Sendable {
         state.source = lab.source
         state.orchestrator = lab.topology.orchestrator
         state.isLight = lab.topology.isLight
+        state.isTemporary = lab.isTemporary
         // Save the names before creating machines, so that `lab down` can remove them after a crash.
         state.machines = state.machines + lab.topology.machines.map(\.name).filter { !state.machines.contains($0) }
         state.isComplete = false
@@ -90,8 +91,8 @@ public struct LabUp: Sendable {
     private func loadImages() async throws {
         let folder = lab.file.deletingLastPathComponent()
         let images = lab.topology.images.map { image in
-            let file = folder.appending(path: image).standardizedFileURL.path
-            return FileManager.default.fileExists(atPath: file) ? file : image
+            let file = folder.resolving(image)
+            return file.isFile ? file.path : image
         }
         try await ImageLoad([lab.fleet], events: lab.events).run(images)
     }

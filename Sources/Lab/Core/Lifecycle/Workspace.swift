@@ -8,6 +8,8 @@ public struct Workspace: Sendable {
     public let fleet: any Fleet
     public let store: LabStore
     public var events: LabEvents
+    /// True if this command creates the lab, and removes it at its end.
+    public var isTemporary = false
 
     public init(
         topology: Topology, file: URL, source: String, fleet: any Fleet, store: LabStore, events: @escaping LabEvents = { _ in }

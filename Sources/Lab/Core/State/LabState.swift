@@ -15,6 +15,8 @@ public struct LabState: Codable, Sendable, Equatable {
     public var created: Date
     /// False during `lab up`, and after an interrupted one.
     public var isComplete: Bool
+    /// True if the run that has created the lab removes it at its end. If it is killed, the next run does.
+    public var isTemporary = false
     /// In order of creation, including incomplete ones.
     public var checkpoints: [Checkpoint]
     /// Set before the machines are suspended, and cleared after they have resumed.
@@ -50,6 +52,7 @@ public struct LabState: Codable, Sendable, Equatable {
         machines = try values.decode([String].self, forKey: .machines)
         created = try values.decode(Date.self, forKey: .created)
         isComplete = try values.decode(Bool.self, forKey: .isComplete)
+        isTemporary = try values.decodeIfPresent(Bool.self, forKey: .isTemporary) ?? false
         checkpoints = try values.decodeIfPresent([Checkpoint].self, forKey: .checkpoints) ?? []
         suspension = try values.decodeIfPresent(Suspension.self, forKey: .suspension)
         logins = try values.decodeIfPresent(PeerLogins.Record.self, forKey: .logins)

@@ -4,7 +4,8 @@ import subprocess
 import uuid
 from pathlib import Path
 
-from pytest_swarmlab import Swarm
+import pytest
+from pytest_swarmlab import CommandFailed, Swarm
 
 COMPOSE = """
 name: shop
@@ -13,11 +14,16 @@ services:
     image: whoami
     environment: {GREETING: "${GREETING}"}
     ports: [{target: 80, published: "8080"}]
-    depends_on: {cache: {condition: service_started}}
+    depends_on: {migrate: {condition: service_completed_successfully}}
     configs: [motd]
   cache: {image: busybox, command: sleep 600}
+  migrate:
+    extends: cache
+    env_file: .env
+    configs: [motd]
+    command: [sh, -c, 'test "$$GREETING" = hello && grep hello /motd']
   reader: {image: busybox, command: 'sh -c "grep hello /conf/motd && sleep 600"', volumes: ['./conf:/conf:ro'], networks: [shared]}
-configs: {motd: {content: hello}}
+configs: {motd: {content: $GREETING}}
 networks: {shared: {external: true}}
 """
 
@@ -29,7 +35,7 @@ def attempt(file: Path) -> subprocess.CompletedProcess[str]:
 def test_a_compose_file_runs_as_it_is(tmp_path: Path) -> None:
     file = tmp_path / "compose.yaml"
     file.write_text(COMPOSE)
-    (tmp_path / ".env").write_text("GREETING=hello\n")
+    (tmp_path / ".env").write_text('GREETING="hello"\n')
     (tmp_path / "conf").mkdir()
     (tmp_path / "conf" / "motd").write_text("hello\n")
     done = attempt(file)
@@ -37,6 +43,7 @@ def test_a_compose_file_runs_as_it_is(tmp_path: Path) -> None:
     assert "shop_web runs (1/1)  http://192.168." in done.stdout
     assert "shop_cache runs (1/1)" in done.stdout
     assert "shop_reader runs (1/1)" in done.stdout
+    assert "shop_migrate has finished (1/1)" in done.stdout
 
 
 def test_services_that_do_not_run_say_why(tmp_path: Path) -> None:
@@ -44,12 +51,12 @@ def test_services_that_do_not_run_say_why(tmp_path: Path) -> None:
     file.write_text(
         "services:\n"
         "  missing: {image: 'nosuch:1'}\n"
-        "  ending: {image: busybox, command: 'false'}\n"
+        "  ending: {image: busybox, command: cat /nothing}\n"
         "  picky: {image: busybox, command: sleep 600, deploy: {placement: {constraints: [node.labels.gpu==1]}}}\n"
     )
     done = attempt(file)
     assert done.returncode == 1, done.stderr
-    for reason in ("cannot pull the image nosuch:1", "non-zero exit (1)", "no suitable node"):
+    for reason in ("cannot pull the image nosuch:1", "non-zero exit (1)", "| cat: can't open '/nothing'", "no suitable node"):
         assert reason in done.stdout
 
 
@@ -84,3 +91,14 @@ def test_machines_are_as_tutorials_and_tools_expect(swarm: Swarm, tmp_path: Path
     context = f"lab-cluster.{swarm.instance}"
     nodes = subprocess.run(["docker", "--context", context, "node", "ls"], capture_output=True, text=True, timeout=60, check=True)
     assert "worker-1" in nodes.stdout
+
+
+def test_only_a_command_that_has_run_can_fail(swarm: Swarm) -> None:
+    machine = swarm["worker-1"]
+    machine.fail("exit 255")
+    with pytest.raises(CommandFailed, match="did not end within 1 s"):
+        machine.fail("sleep 60", timeout=1)
+    machine.succeed("sudo nft 'add table t; add chain t c { type filter hook input priority 0; tcp flags == syn reject; }'")
+    swarm.disconnect(machine.name)
+    with pytest.raises(CommandFailed, match="worker-1 does not answer"):
+        machine.fail("true")

@@ -36,49 +36,76 @@ struct Try: LabVerb {
 
     mutating func run() async throws {
         let files = files.map { URL(filePath: $0) }
-        for file in files where !FileManager.default.fileExists(atPath: file.path) {
-            throw LabError("there is no file \(file.path)")
+        // Stacks often name the manager on which they are deployed.
+        let stack = try Stack(files, environment: ProcessInfo.processInfo.environment.merging(["HOSTNAME": "manager-1"]) { $1 })
+        let source = "name: \(stack.name)\nmanagers: \(managers)\nworkers: \(workers)\n"
+        guard var topology = TopologyReader.read(source).topology else {
+            throw LabError("\"\(stack.name)\" is no name for a lab")
         }
-        let stack = StackTrial.name(of: files[0])
-        // Apart from other labs, whose machines may have the same names.
-        options.instance = options.chosenInstance ?? "try-\(stack)"
-        defer { options.removeUnusedInstance() }
-        let source = "name: \(stack)\nmanagers: \(managers)\nworkers: \(workers)\n"
-        guard var topology = TopologyReader.read(source).topology else { throw LabError("\"\(stack)\" is no name for a lab") }
         topology.isLight = up.isLight
         topology.orchestrator = up.orchestrator ?? topology.orchestrator
         let progress = ProgressPrinter(file: files[0].shownPath)
         defer { progress.finish() }
-        let lab = Workspace(
+        try await removeAbandoned(stack.name) { progress($0) }
+        defer { options.removeUnusedInstance() }
+        let lock = try lockInstance(for: stack.name)
+        defer { lock.release() }
+        var lab = Workspace(
             topology: topology, file: files[0].absoluteURL, source: source, fleet: try await options.fleet(), store: options.store
         ) { progress($0) }
-        let lock = try lab.store.lock(lab.name)
-        defer { lock.release() }
         let wasUp = try lab.store.load(lab.name) != nil
+        lab.isTemporary = !keep && !wasUp
+        let trial = StackTrial(lab, stack: stack, timeout: timeout?.duration ?? .seconds(300))
         let status: StackStatus
         do {
             _ = try await LabUp(lab, options: up.lab).run()
-            status = try await StackTrial(lab, files: files, stack: stack, timeout: timeout?.duration ?? .seconds(300)).run()
+            if wasUp { try await trial.removeEarlier() }
+            status = try await trial.run()
             progress.finish()
-            try await report(status, lab)
+            try await report(status, of: trial, lab)
         } catch {
-            if !keep, !wasUp { try? await takeDown(lab) }
+            if lab.isTemporary { try? await takeDown(lab) }
             throw error
         }
-        if !keep, !wasUp { try await takeDown(lab) }
+        if lab.isTemporary { try await takeDown(lab) }
         if !status.isComplete { throw ExitCode(1) }
     }
 
-    private func report(_ status: StackStatus, _ lab: Workspace) async throws {
+    /// Chooses an instance apart from other labs, whose machines may have the same names, and from other trials of this stack.
+    private mutating func lockInstance(for stack: String) throws -> LabLock {
+        guard options.chosenInstance == nil else { return try options.store.lock(stack) }
+        options.instance = "try-\(stack)"
+        if let lock = try? options.store.lock(stack) { return lock }
+        options.instance = "try-\(getpid())"
+        return try options.store.lock(stack)
+    }
+
+    /// Removes the swarms of trials of this stack that were killed.
+    private func removeAbandoned(_ stack: String, events: @escaping LabEvents) async throws {
+        for machines in options.visibleStores where machines.instanceName != nil {
+            let store = LabStore(root: machines.root)
+            guard (try? store.load(stack))?.isTemporary == true, let lock = try? store.lock(stack) else { continue }
+            defer {
+                lock.release()
+                machines.removeIfUnused()
+            }
+            try await LabDown(stack, fleet: options.fleet(of: machines), store: store, events: events).runIfAbandoned()
+        }
+    }
+
+    private func report(_ status: StackStatus, of trial: StackTrial, _ lab: Workspace) async throws {
         let address = try await lab.machines().first?.address ?? ""
         for service in status.services {
-            let state = service.isComplete ? Colour.green("runs") : Colour.red("does not run")
+            let state =
+                service.isComplete ? Colour.green(service.hasFinished ? "has finished" : "runs") : Colour.red("does not run")
             let ports = service.ports.map { "http://\(address):\($0)" }.joined(separator: " ")
             Terminal.write(
                 "\(service.name.printableLine) \(state) (\(service.running)/\(service.wanted))  \(ports)\n", to: .output)
-            if let reason = service.reason, !service.isComplete { Terminal.print("    \(reason)") }
+            if let reason = service.reason { Terminal.print("    \(reason)") }
+            guard let task = service.failedTask else { continue }
+            for line in await trial.output(ofTask: task) { Terminal.print("    | \(line)") }
         }
-        guard keep else { return }
+        guard !lab.isTemporary else { return }
         Terminal.print("The swarm stays up. See it with \(lab.command("open")), and remove it with \(lab.command("down"))")
     }
 

@@ -12,15 +12,18 @@ struct StackMounts {
 
     /// Replaces older copies.
     ///
-    /// - Parameter work: an existing folder for temporary files.
     /// - Throws: ``LabError`` if the sources are too large, or cannot be read.
-    func copy(work: URL) async throws {
+    func copy() async throws {
         let all = Set(sources.map(\.path)).sorted()
         // Parts of another source come with that one.
         let paths = all.filter { path in !all.contains { path.hasPrefix($0 + "/") } }
         guard !paths.isEmpty else { return }
         lab.events(.note("Copying \(paths.count == 1 ? paths[0] : "\(paths.count) folders and files") to the machines"))
         let present = paths.filter { FileManager.default.fileExists(atPath: $0) }
+        let work = FileManager.default.temporaryDirectory.appending(path: "lab-stack-\(UUID().uuidString)")
+        try FileManager.default.createDirectory(
+            at: work, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+        defer { try? FileManager.default.removeItem(at: work) }
         let archive = work.appending(path: "mounts.tar")
         if !present.isEmpty {
             let names = present.map { ShellWord.quote(String($0.dropFirst())) }.joined(separator: " ")

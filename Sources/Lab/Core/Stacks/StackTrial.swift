@@ -1,80 +1,83 @@
 import DockerAPI
 import Foundation
 import Processes
-import Yams
 
-/// Deploys Compose files as a stack, and waits until all services run or have failed.
+/// Deploys a stack, and waits until all services run or have failed.
+///
+/// The `docker` client is that of the manager: this computer may have none, or one that reads other files.
 public struct StackTrial: Sendable {
     let lab: Workspace
-    let files: [URL]
-    let stack: String
+    let stack: Stack
     let timeout: Duration
 
+    /// The label with the name of the stack.
+    private static let label = "com.docker.stack.namespace"
+    /// The time for which a task has to run, as with `docker service create`.
+    private static let probation = Duration.seconds(5)
+
     /// - Parameter lab: is up.
-    public init(_ lab: Workspace, files: [URL], stack: String, timeout: Duration) {
+    public init(_ lab: Workspace, stack: Stack, timeout: Duration) {
         self.lab = lab
-        self.files = files
         self.stack = stack
         self.timeout = timeout
     }
 
-    /// The name of a stack: that in the file, or that of its folder, as with `docker compose`.
-    public static func name(of file: URL) -> String {
-        let text = (try? TopologyReader.text(of: file)) ?? ""
-        let named = (try? Yams.compose(yaml: text))?["name"]?.string
-        let plain = givenName(named, of: file).lowercased().replacing(#/[^a-z0-9-]+/#, with: "-").trimmingCharacters(
-            in: CharacterSet(charactersIn: "-"))
-        return plain.isEmpty ? "stack" : String(plain.prefix(40))
-    }
-
-    /// - Parameter named: the key `name` of the file.
-    private static func givenName(_ named: String?, of file: URL) -> String {
-        named.flatMap { $0.contains("$") ? nil : $0 } ?? file.absoluteURL.deletingLastPathComponent().lastPathComponent
-    }
-
-    /// The first part of the names that `docker compose build` gives to images.
-    private static func project(_ named: String?, of file: URL, _ variables: ComposeVariables) -> String {
-        (variables.values["COMPOSE_PROJECT_NAME"] ?? givenName(named, of: file)).lowercased().replacing(
-            #/[^a-z0-9_-]+/#, with: ""
-        )
-        .trimmingCharacters(in: CharacterSet(charactersIn: "_-"))
-    }
-
     /// - Returns: the last state of the services.
-    /// - Throws: ``LabError`` if the files are refused.
+    /// - Throws: ``LabError`` if the stack is refused.
     public func run() async throws -> StackStatus {
-        let manager = lab.topology.managers[0].name
-        let work = FileManager.default.temporaryDirectory.appending(path: "lab-stack-\(UUID().uuidString)")
-        try FileManager.default.createDirectory(
-            at: work, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
-        defer { try? FileManager.default.removeItem(at: work) }
-        let folder = files[0].absoluteURL.deletingLastPathComponent()
-        let variables = variables(in: folder, manager: manager)
-        var parts = try files.map { try ComposeFile($0, folder: folder, variables: variables, work: work) }
-        let named = Set(parts.flatMap(\.servicesWithImage))
-        let project = Self.project(parts[0].name, of: files[0], variables)
-        for index in parts.indices { parts[index].nameBuiltImages(of: project, except: named) }
-        for remark in Set(parts.flatMap(\.remarks)).sorted() { lab.events(.note(remark)) }
-        try await ImageLoad([lab.fleet], events: lab.events).runWhereLocal(Set(parts.flatMap(\.images)).sorted())
-        try await StackMounts(lab: lab, sources: parts.flatMap(\.mounts)).copy(work: work)
-        var arguments: [String] = []
-        for (index, part) in parts.enumerated() {
-            let file = work.appending(path: "\(index).yaml")
-            try Data(part.text().utf8).write(to: file)
-            arguments += ["--compose-file", ShellWord.quote(file.path)]
-        }
-        let environment = variables.values.merging(try await lab.fleet.environment(of: manager)) { $1 }
-        func docker(_ command: String) async throws -> CommandResult {
-            try await lab.fleet.runOnHost(
-                "docker \(command)", directory: folder, environment: environment, input: nil, timeout: .seconds(300),
-                output: { _, _ in })
-        }
-        for network in Set(parts.flatMap(\.externalNetworks)).sorted() {
+        for remark in stack.remarks { lab.events(.note(remark)) }
+        try await ImageLoad([lab.fleet], events: lab.events).runWhereLocal(stack.images)
+        try await StackMounts(lab: lab, sources: stack.mounts).copy()
+        for network in stack.externalNetworks {
             // Fails if the swarm has kept it from an earlier trial.
-            let created = try await docker("network create --driver overlay --attachable -- \(ShellWord.quote(network))")
+            let created = try await onManager(
+                "docker network create --driver overlay --attachable -- \(ShellWord.quote(network))")
             if created.succeeded { lab.events(.note("Created the external network \(network)")) }
         }
-        let deployed = try await docker("stack deploy --detach=true \(arguments.joined(separator: " ")) \(stack)")
+        try await deploy()
+        return try await wait()
+    }
+
+    /// Removes the services of an earlier trial, whose tasks would count for this one, and their configs and secrets, which cannot
+    /// change. Volumes and networks stay.
+    public func removeEarlier() async throws {
+        let removed = try await onManager(
+            """
+            for kind in service config secret; do
+                docker $kind ls --quiet --filter label=\(Self.label)=\(stack.name) | xargs -r docker $kind rm || exit
+            done
+            """)
+        guard removed.succeeded else {
+            throw LabError(
+                "cannot remove the earlier stack: \(removed.errorText.trimmed)\nStart anew after \(lab.command("down"))")
+        }
+    }
+
+    /// Returns the last lines that a task has printed; none if its machine does not answer.
+    public func output(ofTask task: String) async -> [String] {
+        let logs = try? await onManager("timeout 20 docker service logs --raw --tail 5 -- \(ShellWord.quote(task)) 2>&1")
+        guard let logs, logs.succeeded else { return [] }
+        return logs.text.nonEmptyLines.suffix(5).map { String($0.prefix(300)) }
+    }
+
+    private var manager: String { lab.topology.managers[0].name }
+
+    private func onManager(_ script: String) async throws -> CommandResult {
+        try await lab.fleet.run("sh", on: manager, input: Data(script.utf8), timeout: .seconds(300), output: { _, _ in })
+    }
+
+    private func deploy() async throws {
+        let files = stack.attachments.merging(["stack.yaml": Data(try stack.text().utf8)]) { $1 }
+        // The folder is in memory, so that no secret reaches a disk.
+        let deployed = try await onManager(
+            """
+            set -e
+            folder=$(mktemp -d -p /dev/shm)
+            trap 'rm -r "$folder"' EXIT
+            cd "$folder"
+            \(files.map { "echo '\($1.base64EncodedString())' | base64 -d >\($0)" }.joined(separator: "\n"))
+            docker stack deploy --detach=true --compose-file stack.yaml \(stack.name)
+            """)
         guard deployed.succeeded else {
             let hint = "\nIf something is missing in the new swarm: keep the swarm with --keep, create it there, and try again"
             throw LabError(
@@ -84,32 +87,25 @@ public struct StackTrial: Sendable {
             // The client logs some warnings with their time and level.
             lab.events(.note(line.firstMatch(of: #/ msg="(.*)"$/#).map { String($0.1) } ?? line))
         }
-        return try await wait(on: manager)
     }
 
-    /// Variables of the shell take precedence over those of `.env`, as with `docker compose`.
-    private func variables(in folder: URL, manager: String) -> ComposeVariables {
-        var values = ComposeVariables.read(folder.appending(path: ".env")).merging(ProcessInfo.processInfo.environment) { $1 }
-        // Stacks often name the manager on which they are deployed.
-        values["HOSTNAME"] = manager
-        return ComposeVariables(values)
-    }
-
-    private func wait(on manager: String) async throws -> StackStatus {
+    private func wait() async throws -> StackStatus {
         let deadline = SuspendingClock.now + timeout
         let swarm = try await lab.fleet.swarm(of: manager)
-        var (status, steady, shown) = (StackStatus(services: [], tasks: []), 0, "")
-        while SuspendingClock.now < deadline {
-            let services = try await swarm.services().filter { $0.spec.labels?["com.docker.stack.namespace"] == stack }
-            status = StackStatus(services: services, tasks: try await swarm.tasks())
-            // A container that ends at once runs for a moment, too.
-            steady = status.isComplete || status.hasFailed ? steady + 1 : 0
-            if steady == 4 { break }
+        var starts: [String: SuspendingClock.Instant] = [:]
+        var (failedChecks, shown) = (0, "")
+        while true {
+            let services = try await swarm.services().filter { $0.spec.labels?[Self.label] == stack.name }
+            let (tasks, now) = (try await swarm.tasks(), SuspendingClock.now)
+            for task in tasks where task.status.state == "running" && starts[task.id] == nil { starts[task.id] = now }
+            let status = StackStatus(services: services, tasks: tasks, new: Set(starts.filter { now - $1 < Self.probation }.keys))
+            // The swarm needs a moment to create and to replace tasks.
+            failedChecks = status.hasFailed ? failedChecks + 1 : 0
+            if status.isComplete || failedChecks == 6 || now >= deadline { return status }
             let progress = status.services.map { "\($0.name) \($0.running)/\($0.wanted)" }.joined(separator: ", ")
             if progress != shown { lab.events(.note("Services: \(progress)")) }
             shown = progress
             try await Task.sleep(for: .milliseconds(500))
         }
-        return status
     }
 }

@@ -4,11 +4,12 @@ import Testing
 @testable import LabCore
 
 struct StackStatusTests {
-    private func service(_ replicas: UInt64 = 1) -> SwarmService {
+    private func service(_ replicas: UInt64 = 1, restart: String? = nil) -> SwarmService {
         var spec = ServiceSpec()
         spec.name = "web"
         spec.mode = .init(replicated: .init(replicas: replicas))
         spec.taskTemplate.container = .init(image: "shop:dev@sha256:abc")
+        spec.taskTemplate.restartPolicy = .init(condition: restart)
         return SwarmService(id: "s", version: ObjectVersion(index: 1), spec: spec)
     }
 
@@ -39,6 +40,38 @@ struct StackStatusTests {
         let status = StackStatus(services: [service()], tasks: failures + [task("ready")])
         #expect(status.hasFailed)
         #expect(status.services[0].reason?.contains(reason) == true)
+    }
+
+    @Test func `a task that has only just started may still end`() {
+        let status = StackStatus(services: [service()], tasks: [task("running")], new: ["running"])
+        #expect(!status.isComplete && !status.hasFailed)
+    }
+
+    @Test func `a service without replicas is complete`() { #expect(StackStatus(services: [service(0)], tasks: []).isComplete) }
+
+    @Test func `a command may only end if the swarm does not repeat it`() {
+        let ended = task("complete", desired: "shutdown")
+        #expect(StackStatus(services: [service(restart: "on-failure")], tasks: [ended]).services[0].hasFinished)
+        let repeated = StackStatus(services: [service()], tasks: [ended, ended, ended, task("ready")])
+        #expect(repeated.hasFailed)
+        #expect(repeated.services[0].reason?.contains("restart_policy") == true)
+    }
+
+    @Test func `one failure is final if the swarm does not try again`() {
+        #expect(StackStatus(services: [service(restart: "none")], tasks: [task("failed", desired: "shutdown")]).hasFailed)
+    }
+
+    @Test func `each replica has several attempts`() {
+        var failures = Array(repeating: task("failed", desired: "shutdown"), count: 3)
+        for index in failures.indices { failures[index].slot = index + 1 }
+        #expect(!StackStatus(services: [service(3)], tasks: failures + [task("ready")]).hasFailed)
+    }
+
+    @Test func `failures before the start of another service do not count`() {
+        var (database, started) = (service(), task("running"))
+        (database.id, started.serviceID, started.status.timestamp) = ("db", "db", Timestamp(nanoseconds: 1))
+        let failures = Array(repeating: task("failed", desired: "shutdown"), count: 3)
+        #expect(!StackStatus(services: [service(), database], tasks: failures + [task("ready"), started]).hasFailed)
     }
 
     @Test func `a task without a node says why`() {

@@ -10,7 +10,7 @@ struct FaultCommandTests {
         let file = try fixture.file("name: t\nmachines: {a: manager, b: worker, c: worker}\n")
         #expect(await fixture.lab("up", file).status == 0)
         let cut = await fixture.lab("fault", "t", "cut", "workers", "--to", "a", "--for", "1m", "--name", "one")
-        #expect(cut.output == "The connections return after 1 min, or with: lab fault t heal\n", "\(cut.errors)")
+        #expect(cut.output == "The connections return after 1 min, or with: lab heal t\n", "\(cut.errors)")
         #expect(await fixture.lab("fault", "t", "slow", "b", "--delay", "20ms").status == 0)
         let table = await fixture.lab("status", "t").output.lines.suffix(2)
         #expect(

@@ -98,6 +98,6 @@ struct BreakLab: LabVerb {
         try await fault.apply(to: lab)
         guard verb.lasts else { return }
         let end = verb == .cut ? "The connections return" : "The fault ends"
-        Terminal.print("\(end) after \(fault.time.brief), or with: \(lab.command("fault")) heal")
+        Terminal.print("\(end) after \(fault.time.brief), or with: \(lab.command("heal"))")
     }
 }

@@ -68,7 +68,8 @@ private struct ServiceTasks {
         var status = StackStatus.Service(
             name: service.spec.name ?? "", running: running.count + finished.count, wanted: wanted,
             ports: (service.endpoint?.ports ?? []).compactMap { $0.published.map(Int.init) })
-        if running.count(where: { !new.contains($0.id) }) + finished.count >= wanted {
+        let steady = running.count { !new.contains($0.id) } + finished.count
+        if steady >= wanted {
             status.hasFinished = wanted > 0 && running.isEmpty
         } else if let waiting = current.first(where: { $0.status.state == "pending" && $0.status.error?.isEmpty == false }) {
             (status.reason, status.hasFailed) = (waiting.status.error, true)
@@ -82,6 +83,7 @@ private struct ServiceTasks {
             }
             let isRetried = current.contains { isJob || $0.status.state != "running" || new.contains($0.id) }
             status.hasFailed = !isRetried || byReplica.values.contains { $0.count >= Self.mostFailures }
+            if status.hasFailed { status.running = steady }
         } else {
             let state = current.map(\.status.state).first { isJob || $0 != "running" } ?? "starting"
             status.reason = "still \(state): --timeout gives it more time"
@@ -101,7 +103,9 @@ private struct ServiceTasks {
         }
         if error.contains("unhealthy container") { return "its health check fails: see the service's \"healthcheck\"" }
         // The kernel ends a process that uses more memory than its limit with SIGKILL.
-        if task.status.container?.exitCode == 137 { return "\(error): it was killed, probably because it used too much memory" }
+        if task.status.container?.exitCode == 137, !error.contains("out of memory") {
+            return "\(error): it was killed, probably because it used too much memory"
+        }
         return error
     }
 }

@@ -88,8 +88,9 @@ extension Machines {
     /// Restores machines to a checkpoint, whatever state they are in, and waits until their engines answer. Machines that were off are off
     /// again. The checkpoint remains.
     ///
+    /// - Parameter unresponsive: the machines whose engines did not answer at the checkpoint, and will not now.
     /// - Throws: `MachineError.failed` if a machine has no such checkpoint. Nothing has changed then.
-    public func rewind(to checkpoint: String, of names: [String], log: @escaping Log) async throws {
+    public func rewind(to checkpoint: String, of names: [String], unresponsive: [String] = [], log: @escaping Log) async throws {
         let drivers = try drivers(names)
         try await each(drivers) { try $0.requireCheckpoint(checkpoint, DiskPool.ensure($1, refreshed: true)) }
         for driver in drivers { try await driver.restoreNetwork() }
@@ -99,7 +100,7 @@ extension Machines {
         }
         var running: [LibvirtDriver] = []
         for driver in drivers where try await driver.state() != .stopped { running.append(driver) }
-        try await resumeAll(running) { try await waitUntilUsable($0, log: log) }
+        try await resumeAll(running) { if !unresponsive.contains($0.name) { try await waitUntilUsable($0, log: log) } }
     }
 
     /// Removes a checkpoint from all machines that have it.

@@ -36,6 +36,14 @@ import Testing
         _ = try await checkpoints.rewind(to: "well")
     }
 
+    @Test func `rewind does not wait for an engine that did not answer before`() async throws {
+        let (fixture, checkpoints) = try await fixture()
+        defer { fixture.end() }
+        fixture.fleet.state.withLock { $0.unresponsive = ["m3"] }
+        try await checkpoints.create("failure")
+        #expect(try await checkpoints.rewind(to: "failure").checkpoint.unresponsive == ["m3"])
+    }
+
     @Test func `a checkpoint can wait for idle machines`() async throws {
         let (fixture, checkpoints) = try await fixture()
         defer { fixture.end() }

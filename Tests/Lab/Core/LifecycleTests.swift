@@ -390,6 +390,15 @@ import Testing
         #expect(fixture.fleet.names == (isAdopted ? ["a"] : []))
     }
 
+    @Test func `down removes machines whose creation was interrupted`() async throws {
+        let fixture = LabFixture()
+        defer { fixture.end() }
+        try fixture.store.save(LabState(name: "killed", file: "", source: "", machines: ["a"]))
+        fixture.fleet.state.withLock { $0.incomplete = ["a"] }
+        _ = try await LabDown("killed", fleet: fixture.fleet, store: fixture.store).run()
+        #expect(fixture.fleet.state.withLock { $0.incomplete.isEmpty })
+    }
+
     @Test func `run takes the lab down after failure or interruption`() async throws {
         let fixture = LabFixture(
             FakeFleet { _, _ in

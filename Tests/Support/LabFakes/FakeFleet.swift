@@ -24,6 +24,10 @@ package final class FakeFleet: Fleet, Sendable {
         package var failing: Set<String> = []
         /// Machines with another version of swarmd than the host.
         package var outdated: Set<String> = []
+        /// Machines that run, and whose engines never answer.
+        package var unresponsive: Set<String> = []
+        /// Machines whose creation was interrupted.
+        package var incomplete: Set<String> = []
         package var nextAddress = 101
         package var concurrent = 0
         package var mostConcurrent = 0
@@ -132,7 +136,8 @@ package final class FakeFleet: Fleet, Sendable {
                 $0.failingRemoves[name] = failures - 1
                 throw FakeError("\(name) is busy")
             }
-            $0.machines[name] = nil
+            $0.incomplete.remove(name)
+            guard $0.machines.removeValue(forKey: name) != nil else { return }
             for checkpoint in $0.checkpoints.keys { $0.checkpoints[checkpoint]?[name] = nil }
             $0.checkpoints = $0.checkpoints.filter { !$0.value.isEmpty }
             $0.removed.append(name)
@@ -174,7 +179,7 @@ package final class FakeFleet: Fleet, Sendable {
         swarms.checkpoint(checkpoint)
     }
 
-    package func rewind(to checkpoint: String, of machines: [String]) async throws {
+    package func rewind(to checkpoint: String, of machines: [String], unresponsive: [String]) async throws {
         record("rewind \(checkpoint) \(machines.joined(separator: " "))")
         try failIfAsked("rewind")
         try state.withLock {
@@ -184,6 +189,7 @@ package final class FakeFleet: Fleet, Sendable {
                 }
                 $0.machines[name] = machine
             }
+            guard $0.unresponsive.isSubset(of: unresponsive) else { throw FakeError("an engine does not answer") }
         }
         swarms.rewind(to: checkpoint)
     }
@@ -262,6 +268,7 @@ package final class FakeFleet: Fleet, Sendable {
         guard let machine = state.withLock({ $0.machines[name] }), machine.state == .running else {
             throw FakeError("Host is not running")
         }
+        guard !state.withLock({ $0.unresponsive.contains(name) }) else { throw FakeError("No route to host") }
         return FakeSwarmControl(name: name, address: machine.address ?? "", swarms: swarms)
     }
 

@@ -64,18 +64,21 @@ public struct LabCheckpoints: Sendable {
         let machines = try await machinesToSave()
         try await removeIncomplete()
         if state.checkpoint(name) != nil { try await remove(name) }
+        let running = machines.filter { $0.state == .running }.map(\.name)
         // Containers have no checkpoints: see the error below.
-        if whenIdle, !state.isLight { await IdleWait(fleet: lab.fleet)(machines.filter { $0.state == .running }.map(\.name)) }
+        if whenIdle, !state.isLight { await IdleWait(fleet: lab.fleet)(running) }
         let faults = FaultList(lab).all()
         if !faults.isEmpty {
             let names = faults.map(\.fault.description).joined(separator: "; ")
             lab.events(.note("The checkpoint includes the faults in force, which continue after a rewind: \(names)"))
         }
+        async let answers = SwarmView.ask(running, of: lab.fleet) { try await $0.availability() ?? "" }
         var checkpoint = Checkpoint(
             name: name, machines: machines.map { .init($0.name, id: $0.id) }, progress: progress,
             // During a fault, the swarm need not become healthy.
             swarm: faults.isEmpty ? try await SwarmHealth.capture(lab) : nil)
         checkpoint.faults = faults
+        checkpoint.unresponsive = await Set(running).subtracting(answers.keys).sorted()
         try updateState { $0.checkpoints.append(checkpoint) }
         for machine in machines { lab.events(.machine(machine.name, "saving checkpoint \"\(name)\"")) }
         do {
@@ -136,7 +139,7 @@ public struct LabCheckpoints: Sendable {
         let machines = checkpoint.machines.map(\.name)
         for machine in machines { lab.events(.machine(machine, "rewinding to checkpoint \"\(name)\"")) }
         do {
-            try await lab.fleet.rewind(to: name, of: machines)
+            try await lab.fleet.rewind(to: name, of: machines, unresponsive: checkpoint.unresponsive ?? [])
         } catch is CancellationError {
             lab.events(
                 .note(

@@ -44,20 +44,13 @@ struct SwarmRecovery: Sendable {
 
     /// The members that are in the swarm with their former role.
     private func activeMembers(of health: SwarmHealth) async -> [String: SwarmInfo] {
-        await withTaskGroup { [fleet = lab.fleet] group in
-            for member in health.members {
-                group.addTask { () -> (String, SwarmInfo)? in
-                    let state = try? await withTimeout(SwarmView.requestTimeout) {
-                        try await fleet.swarm(of: member.machine).availability()
-                    }
-                    guard state == "active/\(member.isManager ? "manager" : "worker")" else { return nil }
-                    var info = SwarmInfo(nodeID: member.nodeID, localNodeState: "active")
-                    info.controlAvailable = member.isManager
-                    return (member.machine, info)
-                }
-            }
-            return await group.reduce(into: [:]) { if let (name, info) = $1 { $0[name] = info } }
+        let states = await SwarmView.ask(health.members.map(\.machine), of: lab.fleet) { try await $0.availability() ?? "" }
+        var infos: [String: SwarmInfo] = [:]
+        for member in health.members where states[member.machine] == "active/\(member.isManager ? "manager" : "worker")" {
+            infos[member.machine] = SwarmInfo(nodeID: member.nodeID, localNodeState: "active")
+            infos[member.machine]?.controlAvailable = member.isManager
         }
+        return infos
     }
 
     private func failure(_ problems: [String], _ health: SwarmHealth) -> LabError {

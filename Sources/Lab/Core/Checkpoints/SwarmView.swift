@@ -19,16 +19,9 @@ struct SwarmView: Sendable {
     static func capture(_ lab: Workspace, known: [String: SwarmInfo] = [:]) async throws -> SwarmView {
         let machines = try await lab.machines()
         let fleet = lab.fleet
-        let infos = await withTaskGroup(of: (String, SwarmInfo?).self) { group in
-            for machine in machines where machine.state == .running {
-                group.addTask {
-                    if let info = known[machine.name] { return (machine.name, info) }
-                    let info = try? await withTimeout(requestTimeout) { try await fleet.swarm(of: machine.name).info() }
-                    return (machine.name, info)
-                }
-            }
-            return await group.reduce(into: [String: SwarmInfo]()) { $0[$1.0] = $1.1 }
-        }
+        let running = machines.filter { $0.state == .running }.map(\.name)
+        let infos = await ask(running.filter { known[$0] == nil }, of: fleet) { try await $0.info() }
+            .merging(known.filter { running.contains($0.key) }) { $1 }
         try Task.checkCancellation()
         var view = SwarmView(machines: machines.map(\.name), infos: infos)
         for machine in machines where infos[machine.name]?.controlAvailable ?? false {
@@ -37,5 +30,19 @@ struct SwarmView: Sendable {
         }
         try Task.checkCancellation()
         return view
+    }
+
+    /// Sends a request to several machines at once, and returns the answers that arrive in time, by machine.
+    static func ask<Answer: Sendable>(
+        _ machines: [String], of fleet: any Fleet, _ request: @escaping @Sendable (any SwarmClient) async throws -> Answer
+    ) async -> [String: Answer] {
+        await withTaskGroup(of: (String, Answer?).self) { group in
+            for machine in machines {
+                group.addTask {
+                    (machine, try? await withTimeout(requestTimeout) { try await request(fleet.swarm(of: machine)) })
+                }
+            }
+            return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
+        }
     }
 }

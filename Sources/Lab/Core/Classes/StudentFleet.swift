@@ -78,8 +78,8 @@ struct StudentFleet: Fleet {
     func checkpoint(_ checkpoint: String, of machines: [String]) async throws {
         try await fleet.checkpoint(checkpoint, of: machines)
     }
-    func rewind(to checkpoint: String, of machines: [String]) async throws {
-        try await fleet.rewind(to: checkpoint, of: machines)
+    func rewind(to checkpoint: String, of machines: [String], unresponsive: [String]) async throws {
+        try await fleet.rewind(to: checkpoint, of: machines, unresponsive: unresponsive)
     }
     func removeCheckpoint(_ checkpoint: String, of machines: [String]) async throws {
         try await fleet.removeCheckpoint(checkpoint, of: machines)

@@ -43,7 +43,8 @@ public protocol Fleet: Sendable {
     /// Cuts the power of a machine.
     func kill(_ name: String) async throws
 
-    /// Removes a machine with its disks and its part of all checkpoints. Does nothing if the machine does not exist.
+    /// Removes a machine with its disks and its part of all checkpoints. If the machine does not exist, removes only
+    /// what an interrupted creation has left.
     func remove(_ name: String) async throws
 
     /// Saves the memory of running machines to disk, all at the same instant, and stops them.
@@ -57,7 +58,9 @@ public protocol Fleet: Sendable {
     func checkpoint(_ checkpoint: String, of machines: [String]) async throws
 
     /// Returns machines to a checkpoint, whatever their state. Those that were off are off again. Keeps the checkpoint.
-    func rewind(to checkpoint: String, of machines: [String]) async throws
+    ///
+    /// - Parameter unresponsive: the machines whose engines need not answer afterwards.
+    func rewind(to checkpoint: String, of machines: [String], unresponsive: [String]) async throws
 
     /// Removes a checkpoint, complete or not. Does nothing if it does not exist.
     func removeCheckpoint(_ checkpoint: String, of machines: [String]) async throws

@@ -13,9 +13,9 @@ extension VirtualMachineFleet {
         try await self.machines.checkpoint(checkpoint, of: machines) { _ in }
     }
 
-    public func rewind(to checkpoint: String, of machines: [String]) async throws {
+    public func rewind(to checkpoint: String, of machines: [String], unresponsive: [String]) async throws {
         await disconnect(machines)
-        try await self.machines.rewind(to: checkpoint, of: machines) { _ in }
+        try await self.machines.rewind(to: checkpoint, of: machines, unresponsive: unresponsive) { _ in }
     }
 
     public func removeCheckpoint(_ checkpoint: String, of machines: [String]) async throws {

@@ -21,6 +21,8 @@ public struct LabDown: Sendable {
     public func run() async throws -> [String] {
         guard let state = try store.load(name) else { return [] }
         let present = try await fleet.machines().map(\.name).filter(state.machines.contains)
+        // A killed command leaves machines that run, but are not listed yet.
+        for machine in state.machines where !present.contains(machine) { try await fleet.remove(machine) }
         var remaining = present
         // The cause of a failure may be temporary.
         for _ in 1...3 where !remaining.isEmpty { remaining = try await remove(remaining) }

@@ -41,6 +41,8 @@ public struct Checkpoint: Codable, Sendable, Equatable {
     public var swarm: SwarmHealth?
     /// The faults in force, which are part of the machines' state; nil in checkpoints of older versions.
     var faults: [FaultList.Entry]?
+    /// The machines that ran, but whose engines did not answer; nil in checkpoints of older versions.
+    var unresponsive: [String]?
     /// False while the checkpoint is being created or removed, and after an interruption of either.
     public var isComplete: Bool
 

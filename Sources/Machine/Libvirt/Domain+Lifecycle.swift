@@ -43,6 +43,9 @@ extension Domain {
             virDomainSendProcessSignal(handle, 1, VIR_DOMAIN_PROCESS_SIGNAL_KILL.rawValue, 0), "kill domain \(name)")
     }
 
+    /// True if libvirt finds a container's process 1.
+    public var hasInit: Bool { virDomainSendProcessSignal(handle, 1, VIR_DOMAIN_PROCESS_SIGNAL_NOP.rawValue, 0) == 0 }
+
     /// Removes the definition. A running domain becomes transient; disks remain.
     public func undefine(_ options: UndefineOptions = .everything) throws(LibvirtError) {
         try check(virDomainUndefineFlags(handle, options.rawValue), "remove domain \(name)")

@@ -37,6 +37,19 @@ struct ContainerDriver: DomainDriver {
         try await waitUntilOff(domain)
     }
 
+    /// libvirt sometimes loses its connection to the process that supervises a container. It then misses the container's end, and
+    /// reports it as running until it is destroyed.
+    func hasShutDown(_ domain: Domain) throws -> Bool {
+        // The ID of a container is that of its supervisor, which a client in another PID namespace does not see either.
+        if let supervisor = XMLReader(try domain.xml())?.text(at: "/domain/@id").flatMap(Int32.init),
+            getpgid(supervisor) < 0, !domain.hasInit
+        {
+            // Fails if libvirt has noticed the end meanwhile.
+            try? domain.destroy()
+        }
+        return try !domain.isActive
+    }
+
     /// libvirt lets programs shut down, and other machines would see them close their connections. After a power failure, there is
     /// only silence. So the network card goes first.
     func cutPower(of domain: Domain) throws {

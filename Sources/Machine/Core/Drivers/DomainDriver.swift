@@ -11,6 +11,9 @@ protocol DomainDriver: Driver {
     /// Ends a running domain at once, like a power failure. Blocks.
     func cutPower(of domain: Domain) throws
 
+    /// Returns true when a shutdown is complete. Blocks.
+    func hasShutDown(_ domain: Domain) throws -> Bool
+
     /// Removes the machine's files. Missing ones are ignored.
     func removeFiles() async throws
 }
@@ -41,6 +44,8 @@ extension DomainDriver {
     }
 
     func cutPower(of domain: Domain) throws { try domain.destroy() }
+
+    func hasShutDown(_ domain: Domain) throws -> Bool { try !domain.isActive }
 
     func restart(log: @escaping Log) async throws {
         try await stop(log: log)
@@ -109,7 +114,7 @@ extension DomainDriver {
     /// Waits until the domain is off after a shutdown has begun.
     func waitUntilOff(_ domain: Domain, timeout: Duration = .seconds(180)) async throws {
         let outcome = try await poll(timeout: timeout, every: .milliseconds(200)) {
-            try await blocking { try domain.isActive } ? nil : true
+            try await blocking { try hasShutDown(domain) } ? true : nil
         }
         guard outcome.result != nil else {
             throw MachineError.timedOut(

@@ -14,7 +14,7 @@ inputs:
     description: The release to install, such as v0.1.0. By default, that of the action, or else the newest
     default: ''
   artifact:
-    description: The name of the uploaded artifact. By default, it contains the job
+    description: The name of the uploaded artifact. By default, it contains the job, so a second lab in a job needs another
     default: ''
 runs:
   using: composite
@@ -31,9 +31,9 @@ runs:
         packages=$(mktemp -d)
         gh release download "${release[@]}" --repo "$REPOSITORY" --dir "$packages" --pattern "*_$(dpkg --print-architecture).deb"
         sudo apt-get update --quiet
-        sudo apt-get install --yes --quiet "$packages"/*.deb libvirt-daemon-driver-lxc
+        sudo apt-get install --yes --quiet "$packages"/*.deb libvirt-daemon-driver-lxc acl
         # The user of this job can use sudo anyway, and would only be in the group libvirt after another login.
-        sudo chmod 666 /run/libvirt/libvirt-sock
+        sudo setfacl --modify "user:$(id -u):rw" /run/libvirt/libvirt-sock
         echo MACHINE_LIGHT=1 >>"$GITHUB_ENV"
     - name: Run the lab
       id: run

@@ -35,7 +35,7 @@ struct BedSwarmdTests {
         #expect(broken.errorText.contains("starting the new swarmd in \"b\""), "\(broken.errorText)")
         try await expectSwarmdInFront(of: "b", program: other)
         let used = try await store.machine("image", "rm", "swarmd-\(try digest(of: Self.swarmd))")
-        #expect(used.errorText.contains("is in use: b~before"), "\(used.text)\(used.errorText)")
+        #expect(used.errorText.contains("is in use: a, b~before"), "\(used.text)\(used.errorText)")
         #expect(try await store.machine("rm", "-y", "a", "b").succeeded)
         let unused = try await store.machine("image", "rm", "swarmd-\(try digest(of: other))")
         #expect(unused.succeeded, "\(unused.errorText)")

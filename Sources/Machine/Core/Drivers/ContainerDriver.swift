@@ -41,9 +41,7 @@ struct ContainerDriver: DomainDriver {
     /// reports it as running until it is destroyed.
     func hasShutDown(_ domain: Domain) throws -> Bool {
         // The ID of a container is that of its supervisor, which a client in another PID namespace does not see either.
-        if let supervisor = XMLReader(try domain.xml())?.text(at: "/domain/@id").flatMap(Int32.init),
-            getpgid(supervisor) < 0, !domain.hasInit
-        {
+        if let supervisor = try domain.id.flatMap(pid_t.init(exactly:)), getpgid(supervisor) < 0, !domain.hasInit {
             // Fails if libvirt has noticed the end meanwhile.
             try? domain.destroy()
         }

@@ -31,7 +31,7 @@ func standalone(_ libraries: [String]) -> [LinkerSetting] {
         + libraries.map { .linkedLibrary($0, .when(configuration: .debug)) }
 }
 let foundationEssentials = ["_FoundationCShims", "_FoundationCollections", "swiftSynchronization"]
-let foundation = foundationEssentials + ["_CFXMLInterface", "CoreFoundation", "_FoundationICU", "xml2", "stdc++"]
+let foundation = foundationEssentials + ["CoreFoundation", "_FoundationICU", "stdc++"]
 
 // Four programs and the modules that they share. A target imports only targets of its own program that are listed below it, and shared
 // ones. Only `lab` also uses another program's: it creates machines with `MachineCore`. All imports of a target are among its dependencies:
@@ -80,8 +80,8 @@ let package = Package(
                 "Libvirt", "DockerAPI", "DockerAPIClient", "IPAddresses", "Processes", "GoTemplate",
                 .product(name: "X509", package: "swift-certificates"),
                 .product(name: "Crypto", package: "swift-crypto"),
-                .product(name: "CryptoExtras", package: "swift-crypto"),
-            ],
+                .product(name: "CryptoExtras", package: "swift-crypto"), .product(name: "NIOHTTP1", package: "swift-nio"),
+            ] + nio,
             path: "Sources/Machine/Core", swiftSettings: settings),
         .target(name: "Libvirt", dependencies: ["CLibvirt"], path: "Sources/Machine/Libvirt", swiftSettings: settings),
         // libvirt's functions. The library is loaded when the first one is called.

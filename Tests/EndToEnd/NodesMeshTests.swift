@@ -256,7 +256,7 @@ struct NodesMeshTests {
         try await manager.sh("docker network create -d overlay outer")
         try await manager.sh("docker service create -q --name in --network inner \(Self.sleeper)")
         try await manager.sh("docker service create -q --name both --network inner --network outer \(Self.sleeper)")
-        let registry = "http://10.77.0.1:5000/v2/"
+        let registry = "http://10.77.0.1:27315/v2/"
         let both = try await manager.container(of: "both")
         try await eventually("a container in both networks has access") {
             try await manager.attempt("docker exec \(both) wget -T 3 -qO- \(registry)").succeeded

@@ -20,6 +20,9 @@ public struct CreateRequest: Sendable {
     /// Boots the machine instead of forking it from a template.
     public var startsCold = false
     public var orchestrator = Orchestrator.engine
+    public var imageOrder = ImageOrder.publicFirst
+    /// False creates the machine although a firewall blocks it.
+    var checksNetwork = true
     public var sshUser = "docker"
     public var engine = EngineOptions()
     public var swarm = SwarmOptions()

@@ -93,6 +93,7 @@ extension Machines {
             driver.domainUUID = UUID().uuidString.lowercased()
             driver.domainName = store.libvirtNames.domain(request.name)
             driver.orchestrator = request.orchestrator
+            driver.imageOrder = request.imageOrder
         }
         let auth = AuthOptions(
             certificateFolder: store.certificates.path, authorityPath: certificates.paths.authority.path,
@@ -219,6 +220,7 @@ extension Machines {
                 template == nil
                 ? try await provisioner.configure() : try await provisioner.applyIdentity(to: driver.requireDomain())
             if try await driver.hasLargerDisk() { try await provisioner.growFileSystem() }
+            try await provisioner.checkNetwork()
             provisioner.log("Checking connection to Docker...")
             // Without a change, the first answer is enough. `docker info` takes an emulated processor half a second.
             let isUnchanged = try engine.daemonJSON() == template?.daemonFile
@@ -294,12 +296,13 @@ extension Machines {
         let identity = try await provisioner.makeIdentity()
         try await Self.explaining(Self.driverError) {
             driverLog("Starting the container...")
-            try await driver.create(identity, swarmd: swarmd, work: folder)
+            try await driver.create(identity, swarmd: swarmd, work: folder, log: driverLog)
         }
         log("Waiting for machine to be running, this may take a few minutes...")
         try await Self.explaining("Error running provisioning") {
             log("Waiting for SSH to be available...")
             try await provisioner.waitForSSH()
+            if request.checksNetwork { try await provisioner.checkNetwork() }
             log("Checking connection to Docker...")
             try await provisioner.waitForEngine()
         }

@@ -102,7 +102,8 @@ extension Machines {
         let registry = ImageRegistry(store: store, address: IPv4Subnet.text(subnet.host))
         return TemplateBuilder(
             host: host, store: store, timeout: request.timeout,
-            engine: EngineConfiguration(provider: request.driverName, options: EngineOptions(), mirror: registry.url))
+            engine: EngineConfiguration(
+                provider: request.driverName, options: EngineOptions(), mirror: registry.url(for: request.imageOrder)))
     }
 
     /// Removes a template.
@@ -137,18 +138,13 @@ extension Machines {
     }
 
     /// Starts the image registry on the lab network, which is created if necessary.
-    ///
-    /// - Throws: `MachineError.failed` if no container images are built.
     public func startRegistry() async throws -> ImageRegistry {
         let lock = try await FileLock.acquire(store.networkLock)
         let name = store.network
         let gateway = try await host.perform { try LabNetwork.ensure($0, name: name, cidr: nil).gateway }
         lock.release()
         let registry = ImageRegistry(store: store, address: gateway)
-        guard try await registry.ensureRunning() else {
-            throw MachineError.failed(
-                "there are no container images to serve: \"\(Program.name) image build containers\" builds them")
-        }
+        try await registry.ensureRunning()
         return registry
     }
 }

@@ -26,7 +26,7 @@ struct BedForkTests {
         for name in ["a", "b", "c"] {
             let settings = try await store.inShell(
                 "docker $(docker-machine config \(name)) info --format '{{.Labels}} {{.RegistryConfig.Mirrors}}'")
-            for text in ["role=test", "provider=libvirt", "http://192.0.2.1:5000/", "http://192.168.99.1:5000/"] {
+            for text in ["role=test", "provider=libvirt", "http://192.0.2.1:5000/", "http://192.168.99.1:27315/"] {
                 #expect(settings.text.contains(text), "\(name): \(settings.text)\(settings.errorText)")
             }
         }
@@ -66,6 +66,20 @@ struct BedForkTests {
                 "--max-concurrent-downloads=2"))
         #expect(try await store.machine("rm", "-y", "cold", "forked").succeeded)
         try await store.expectNothingLeft()
+    }
+
+    @Test(.timeLimit(.minutes(10))) func `a fork cannot change the memory of its template`() async throws {
+        let template = try await store.ensureTemplate()
+        let checksum = "cksum \(StoreFixture.pool)/template-\(template.digest).ram"
+        let before = try await store.inShell(checksum)
+        try await store.create("a")
+        // A balloon would give the pages back to the host, which takes them out of the file.
+        _ = try await store.ssh("a", "sudo modprobe virtio_balloon")
+        let shrinking = try await store.inShell("virsh setmem a \(StoreFixture.memoryMiB / 2)M --live && sleep 10")
+        #expect(shrinking.errorText.contains("balloon"))
+        #expect(before.succeeded)
+        #expect(try await store.inShell(checksum) == before)
+        #expect(try await store.machine("rm", "-y", "a").succeeded)
     }
 
     // MARK: - Identity

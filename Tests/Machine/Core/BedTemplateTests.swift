@@ -96,7 +96,7 @@ struct BedTemplateTests {
         let daemonFile = try await store.ssh("n1", "cat /etc/docker/daemon.json")
         #expect(rebuilt.daemonFile?.trimmingCharacters(in: .whitespacesAndNewlines) == daemonFile)
         let settings = try await store.ssh("n1", "docker info -f '{{.Labels}} {{.RegistryConfig.Mirrors}}'")
-        #expect(settings.contains("provider=libvirt") && settings.contains("http://192.168.99.1:5000/"), "\(settings)")
+        #expect(settings.contains("provider=libvirt") && settings.contains("http://192.168.99.1:27315/"), "\(settings)")
 
         // A template in use cannot be rebuilt, because that would destroy the disks of its machines.
         let again = try await store.inShell(

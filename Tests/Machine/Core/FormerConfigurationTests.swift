@@ -5,7 +5,7 @@ import Testing
 
 /// Recorded `config.json` files of machines with swarmd, from released states of main.
 @Suite struct FormerConfigurationTests {
-    private static let releases = ["d5fae4e", "03b500b"]
+    private static let releases = ["d5fae4e", "03b500b", "483fc378"]
 
     private func file(_ release: String) -> URL {
         URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Recorded/\(release).config.json")
@@ -15,6 +15,12 @@ import Testing
         let configuration = try HostConfiguration(contentsOf: file(release))
         #expect(configuration.driver.orchestrator == .swarmd)
         #expect(configuration.driver.swarmdDigest?.wholeMatch(of: /[0-9a-f]{12}/) != nil)
+    }
+
+    @Test(arguments: releases) func `a machine of a former release finds the registry at its former port`(_ release: String)
+        throws
+    {
+        #expect(try HostConfiguration(contentsOf: file(release)).driver.registryPort == 5000)
     }
 
     /// The former release may use the machine again.

@@ -1,4 +1,3 @@
-import Crypto
 import Foundation
 import Testing
 
@@ -22,23 +21,16 @@ struct LoadedImageTests {
     @Test func `a new build replaces the tag, and the former one remains`() throws {
         let folder = try TemporaryFolder()
         let storage = RegistryStorage(folder: folder.url)
-        func add(_ text: String) throws -> String {
-            let digest = SHA256.hash(data: Data(text.utf8)).map { String(format: "%02x", $0) }.joined()
-            let blob = folder.url.appending(path: digest)
-            try Data(text.utf8).write(to: blob)
-            try storage.add(Data("manifest of \(text)".utf8), blobs: [blob], to: "library/shop", tag: "dev")
+        func add(_ text: String) throws -> ContentDigest {
+            let file = folder.url.appending(path: text)
+            try Data(text.utf8).write(to: file)
+            let digest = try ContentDigest(ofFile: file)
+            try storage.add(file, as: digest)
+            try storage.setTag("dev", of: "library/shop", to: digest)
             return digest
         }
         let (old, new) = (try add("one"), try add("two"))
-        let root = folder.url.appending(path: "docker/registry/v2")
-        for digest in [old, new] {
-            let data = root.appending(path: "blobs/sha256/\(digest.prefix(2))/\(digest)/data")
-            #expect(FileManager.default.fileExists(atPath: data.path))
-        }
-        let tags = root.appending(path: "repositories/library/shop/_manifests/tags/dev")
-        let current = try String(contentsOf: tags.appending(path: "current/link"), encoding: .utf8)
-        let manifest = root.appending(path: "blobs/sha256/\(current.dropFirst(7).prefix(2))/\(current.dropFirst(7))/data")
-        #expect(try String(contentsOf: manifest, encoding: .utf8) == "manifest of two")
-        #expect(try FileManager.default.contentsOfDirectory(atPath: tags.appending(path: "index/sha256").path).count == 2)
+        #expect(storage.digest(of: "library/shop", tag: "dev") == new)
+        #expect(try [old, new].map { try String(contentsOf: storage.file(of: $0), encoding: .utf8) } == ["one", "two"])
     }
 }

@@ -269,7 +269,7 @@ import Testing
 
     @Test func `a machine's files are read as they are`() throws {
         let file = Data("{}\n".utf8).base64EncodedString()
-        let settings = GuestSettings(output: "\(file)\n\n\(file)\n\nproxy\n")
+        let settings = GuestSettings(output: "\(file)\n\n\(file)\n\n\nproxy\n")
         #expect(settings.daemon == "{}\n" && settings.hasTLSProxy)
         // A restored machine has the same files as before, and no others.
         let lines = settings.restoringScript.split(separator: "\n")

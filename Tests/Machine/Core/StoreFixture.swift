@@ -128,7 +128,7 @@ struct StoreFixture: Sendable {
             ls -d \(Self.pool)/*.container 2>/dev/null
             virsh pool-list --name | grep -q swarmlab && virsh vol-list swarmlab \\
                 | awk 'NR > 2 && $1 !~ /^(base|template)-/ { print $1 }'
-            ls -A "$MACHINE_STORAGE_PATH/machines" 2>/dev/null; pgrep -a docker-registry
+            ls -A "$MACHINE_STORAGE_PATH/machines" 2>/dev/null; pgrep -af 'registry [s]erve'
             """)
         #expect(left.text.trimmingCharacters(in: .whitespacesAndNewlines) == "", sourceLocation: sourceLocation)
     }

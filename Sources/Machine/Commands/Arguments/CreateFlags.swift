@@ -46,6 +46,9 @@ enum CreateFlags {
         .string(
             "orchestrator", default: Orchestrator.swarmd.rawValue, env: "MACHINE_ORCHESTRATOR", usage: orchestratorUsage),
         .int("parallel", default: 4, usage: "Number of machines to create at the same time"),
+        .bool(
+            "stand-ins", env: "MACHINE_STAND_INS",
+            usage: "Pull Swarmlab's stand-ins of nginx, busybox and others, also with internet"),
         .int(
             "timeout", default: Int(CreateRequest.defaultTimeout.components.seconds), usage: "Timeout for each machine in seconds"
         ),

@@ -27,6 +27,7 @@ struct CreateOptions: Sendable {
         if kind == .libvirt {
             request.orchestrator = orchestrator
             request.isLight = flags.bool("light")
+            request.imageOrder = flags.bool("stand-ins") ? .standInsFirst : .publicFirst
             try request.readMachine(&reader, hostCPUs: hostCPUs)
         } else {
             if orchestrator != .engine, flags.source(of: "orchestrator") == .commandLine {

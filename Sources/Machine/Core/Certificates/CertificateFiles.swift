@@ -131,6 +131,14 @@ public struct CertificateFiles: Sendable {
     /// The expiry date of a certificate in a PEM file.
     public static func expiry(of url: URL) throws -> Date { try load(url).notValidAfter }
 
+    /// Returns the DNS names of the first certificate in a text.
+    public static func hostNames(inPEM text: String) -> [String] {
+        guard let first = text.firstMatch(of: #/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/#),
+            let names = try? Certificate(pemEncoded: String(first.0)).extensions.subjectAlternativeNames
+        else { return [] }
+        return names.compactMap { if case .dnsName(let name) = $0 { name } else { nil } }
+    }
+
     private static func load(_ url: URL) throws -> Certificate {
         try Certificate(pemEncoded: String(contentsOf: url, encoding: .utf8))
     }

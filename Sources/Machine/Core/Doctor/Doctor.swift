@@ -17,17 +17,68 @@ public struct Doctor: Sendable {
         store().forEach(report)
         let images = images()
         images.forEach(report)
-        let libvirt = await libvirt()
-        libvirt.forEach(report)
-        guard !libvirt.contains(where: { $0.verdict == .bad }) else { return }
-        await devicePermissions().forEach(report)
-        await network().forEach(report)
-        await firewall().forEach(report)
-        await pool().forEach(report)
-        report(await acceleration())
-        report(await forks())
-        report(await containers())
-        report(await registry())
+        let isStoreUsable = FileManager.default.isWritableFile(atPath: machines.store.root.path)
+        let diagnosis = RegistryDiagnosis(machines: machines)
+        // A check that copies the guest image or starts a machine takes minutes on a slow computer.
+        let checks: [Check] = [
+            Check("libvirt", seconds: 30, isRequired: true) { await libvirt() },
+            Check("/dev/kvm", seconds: 180) { await devicePermissions() },
+            Check("network", seconds: 30) { await network() },
+            Check("disks", seconds: 30) { await pool() },
+            Check("KVM", seconds: 300) { [await acceleration()] },
+            Check("forks", seconds: 60) { [await forks()] },
+            Check("containers", seconds: 420) { isStoreUsable ? await MachineTrial(machines).run() : [] },
+            Check("registry", seconds: 180) { await diagnosis.registry() },
+            Check("images", seconds: 60) { [await diagnosis.upstream()] },
+        ]
+        var reported: [Finding] = []
+        for check in checks where !Task.isCancelled {
+            guard let findings = await check.findings() else {
+                // Later checks would wait for the same daemon.
+                return report(
+                    Finding(
+                        .bad, check.subject,
+                        "the check did not end within \(check.seconds) s: libvirt hangs, or this computer is overloaded",
+                        remedy: LibvirtDaemons.current.restart("virtqemud")))
+            }
+            findings.filter { !reported.contains($0) }.forEach(report)
+            reported += findings
+            if check.isRequired, findings.contains(where: { $0.verdict == .bad }) { return }
+        }
+    }
+
+    /// A check that may wait for other programs.
+    struct Check: Sendable {
+        let subject: String
+        let seconds: Int
+        /// True if no later check can succeed without this one.
+        let isRequired: Bool
+        private let body: @Sendable () async -> [Finding]
+
+        init(_ subject: String, seconds: Int, isRequired: Bool = false, _ body: @escaping @Sendable () async -> [Finding]) {
+            (self.subject, self.seconds, self.isRequired, self.body) = (subject, seconds, isRequired, body)
+        }
+
+        /// Returns nil after the timeout. Calls of libvirt cannot be cancelled, so the check may go on.
+        func findings() async -> [Finding]? {
+            let (results, sink) = AsyncStream<[Finding]?>.makeStream()
+            let work = Task { sink.yield(await body()) }
+            let timer = Task {
+                try await Task.sleep(for: .seconds(seconds))
+                sink.yield(nil)
+            }
+            defer {
+                work.cancel()
+                timer.cancel()
+            }
+            // A cancelled check removes what it has created, and the caller waits for that.
+            let first = Task { await results.first { _ in true } ?? nil }
+            return await withTaskCancellationHandler {
+                await first.value
+            } onCancel: {
+                work.cancel()
+            }
+        }
     }
 
     private func memory() -> Finding {
@@ -66,10 +117,11 @@ public struct Doctor: Sendable {
             name: "qemu-system-\(Architecture.host.rawValue)", package: Architecture.host.hypervisorPackage,
             fedora: Architecture.host == .x86 ? "qemu-system-x86-core" : "qemu-system-aarch64-core", purpose: "run machines"),
         Tool(name: "dnsmasq", package: "dnsmasq-base", fedora: "dnsmasq", purpose: "serve the lab network's addresses and names"),
+        Tool(name: "curl", package: "curl", purpose: "fetch images from Docker Hub", isRequired: false),
         Tool(name: "docker", package: "docker.io", fedora: "docker-cli", purpose: "talk to the engines", isRequired: false),
         Tool(name: "virsh", package: "libvirt-clients", fedora: "libvirt-client", purpose: "show consoles", isRequired: false),
         Tool(
-            name: "docker-registry", package: "docker-registry", fedora: "docker-distribution", purpose: "serve container images",
+            name: "docker-registry", package: "docker-registry", fedora: "docker-distribution", purpose: "build container images",
             isRequired: false),
         Tool(name: "mmdebstrap", package: "mmdebstrap", purpose: "build images", isRequired: false),
         Tool(name: "qemu-img", package: "qemu-utils", fedora: "qemu-img", purpose: "build images", isRequired: false),
@@ -202,14 +254,6 @@ public struct Doctor: Sendable {
         } catch { return [Finding(.bad, "network", "\(error)", remedy: "virsh -c \(machines.libvirtURI) net-list --all")] }
     }
 
-    private func firewall() async -> [Finding] {
-        // Machines of another computer have its firewall.
-        guard TemplateBuilder.isPossible(uri: machines.libvirtURI) else { return [] }
-        let name = machines.store.network
-        let subnet = try? await machines.host.perform { try LabNetwork.find($0, name: name)?.subnet ?? LabNetwork.freeSubnet($0) }
-        return await FirewallDiagnosis(subnet: subnet ?? LabNetwork.defaultSubnet).findings
-    }
-
     private func pool() async -> [Finding] {
         do {
             return try await machines.host.perform { connection in
@@ -255,30 +299,5 @@ public struct Doctor: Sendable {
                 ).finding
             }
         } catch { return Finding(.warning, "forks", "cannot be checked: \(error)") }
-    }
-
-    private func containers() async -> Finding {
-        guard let obstacle = await ContainerObstacle.find(machines.containerHost) else {
-            return Finding(.good, "containers", "\"create --light\" works")
-        }
-        return Finding(.warning, "containers", "\"create --light\" does not work: \(obstacle.text)", remedy: obstacle.remedy)
-    }
-
-    private func registry() async -> Finding {
-        guard let running = ImageRegistry.running(store: machines.store).first else {
-            return Finding(.good, "registry", "starts with the first machine")
-        }
-        // A firewall may admit this computer, but not the machines.
-        for (name, machine) in machines.all() {
-            guard let machine = try? machine.get(), (try? await machine.driver.gateway()) == running.address,
-                (try? await machine.state()) == .running, let shell = try? await machine.driver.shell(),
-                let test = try? await shell.run(
-                    "timeout 5 bash -c '</dev/tcp/\(running.address)/\(ImageRegistry.port)'", timeout: .seconds(30))
-            else { continue }
-            return test.succeeded
-                ? Finding(.good, "registry", "serves at \(running.url), also for \"\(name)\"")
-                : Finding(.warning, "registry", "\"\(name)\" cannot reach \(running.url): a firewall blocks the connection")
-        }
-        return Finding(.good, "registry", "serves at \(running.url)")
     }
 }

@@ -15,6 +15,9 @@ public struct Finding: Sendable, Equatable, Encodable {
     /// A command that solves the problem.
     public var remedy: String?
 
+    /// The finding as an error message.
+    var sentence: String { text + (remedy.map { ". To fix it: \($0)" } ?? "") }
+
     /// The names in `doctor --format json`.
     enum CodingKeys: String, CodingKey {
         case verdict = "result"

@@ -9,6 +9,9 @@ enum Architecture: String, Sendable {
         static let host = Architecture.x86
     #endif
 
+    /// The name in images.
+    var dockerName: String { self == .x86 ? "amd64" : "arm64" }
+
     /// QEMU's model of the computer.
     var board: String { self == .x86 ? "q35" : "virt" }
 

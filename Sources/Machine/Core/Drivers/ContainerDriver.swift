@@ -25,8 +25,8 @@ struct ContainerDriver: DomainDriver {
         if (try? await state()) == .paused { return try await host.perform { [self] in try domain($0)?.resume() } }
         try await restoreNetwork()
         let known: Domain? = try await host.perform { [self] in try domain($0) }
-        let machine = if let known { known } else { try await define() }
-        try await start(machine)
+        let machine = if let known { try await updated(known) } else { try await define() }
+        try await start(machine, log: log)
     }
 
     func stop(log: @escaping Log) async throws {
@@ -147,7 +147,7 @@ struct ContainerDriver: DomainDriver {
     /// Creates the machine's files and starts it.
     ///
     /// - Parameter work: a private folder for temporary files.
-    func create(_ identity: GuestIdentity, swarmd: SwarmdDisk?, work: URL) async throws {
+    func create(_ identity: GuestIdentity, swarmd: SwarmdDisk?, work: URL, log: @escaping Log) async throws {
         let image = try await imageFolder()
         // The first machines may be created at the same time, and only one of them can create the storage pool.
         let lock = try await FileLock.acquire(store.poolLock)
@@ -158,10 +158,19 @@ struct ContainerDriver: DomainDriver {
         lock.release()
         try await host.perform { [self] in try folder($0).create($0, identity, swarmd: swarmd, work: work) }
         let domain = try await define(image: image)
-        try await start(domain)
+        try await start(domain, log: log)
     }
 
-    private func start(_ domain: Domain) async throws {
+    /// Gives the domain of a former release the present first program, and leaves everything else as it is.
+    private func updated(_ domain: Domain) async throws -> Domain {
+        try await host.perform { connection in
+            guard let xml = ContainerXML.updatingInitialization(in: try domain.xml()) else { return domain }
+            return try connection.defineDomain(xml: xml)
+        }
+    }
+
+    private func start(_ domain: Domain, log: @escaping Log) async throws {
+        try await HostKernel.prepare(for: configuration.orchestrator ?? .engine, host: host, store: store, log: log)
         do { try await blocking { try domain.start() } } catch let error as LibvirtError
             where error.message.contains(ContainerFolder.initialization.prefix(20))
         {

@@ -86,6 +86,11 @@ struct ContainerFolder: Sendable {
     ///
     /// libvirt mounts the image read-only at `/`, this folder at `/mnt`, and the shared program at `/mnt/shared`. The file `identity`
     /// disappears last, so that an interrupted first start begins again.
+    ///
+    /// With version 2 of cgroups, the machine moves to a group beside libvirt's. That one has a filter for devices which forbids the
+    /// filters of the engine's containers, and libvirt's supervisor, whose presence keeps limits from applying to groups below. Without
+    /// systemd-machined, libvirt neither ends nor removes the new group: so the machine dies with its supervisor, and removes the groups
+    /// of machines that have ended.
     static let initialization = """
         set -eu
         cd /mnt
@@ -112,6 +117,17 @@ struct ContainerFolder: Sendable {
             done <identity
             umount -R /media
             rm identity
+        fi
+        if ! grep -q '^[1-9]' /proc/self/cgroup; then
+            own=/sys/fs/cgroup$(cut -d: -f3- /proc/self/cgroup)
+            for group in "${own%/*}"/*.machine; do
+                [ -d "${group%.machine}" ] && [ "$group" != "$own.machine" ] || find "$group" -depth -type d -exec rmdir {} + 2>/dev/null || :
+            done
+            for controller in $(cat "${own%/*}/cgroup.controllers"); do echo "+$controller" >"${own%/*}/cgroup.subtree_control" || :; done
+            mkdir -p "$own.machine"
+            cat "$own/memory.max" >"$own.machine/memory.max"
+            echo $$ >"$own.machine/cgroup.procs"
+            exec setpriv --pdeathsig KILL /usr/lib/swarmlab/container-init
         fi
         exec /usr/lib/swarmlab/container-init
         """

@@ -67,6 +67,15 @@ struct ContainerXML: Sendable {
         """
     }
 
+    /// Returns a domain's definition with the present ``ContainerFolder/initialization``; nil if it has that one.
+    static func updatingInitialization(in xml: String) -> String? {
+        guard let domain = XMLReader(xml), let script = domain.elements(at: "/domain/os/initarg[2]").first,
+            script.text(at: ".") != ContainerFolder.initialization
+        else { return nil }
+        script.setText(ContainerFolder.initialization)
+        return domain.documentText
+    }
+
     /// The place of the shared swarmd while the container starts.
     private static let shared = "/mnt/shared"
 

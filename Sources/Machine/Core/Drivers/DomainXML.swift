@@ -1,5 +1,4 @@
 import Foundation
-import FoundationXML
 import Libvirt
 
 /// The libvirt domain of one machine, in libvirt's domain XML format.
@@ -81,6 +80,7 @@ struct DomainXML: Sendable {
         return min(max(wanted ?? Int(ProcessInfo.processInfo.physicalMemory >> 25), 16), 1024)
     }()
 
+    /// There is no balloon, because an inflating one makes QEMU punch holes into the memory file that forks share.
     var text: String {
         """
         <domain type='\(hardwareAcceleration ? "kvm" : "qemu")' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
@@ -118,7 +118,7 @@ struct DomainXML: Sendable {
             <channel type='unix'>
               <target type='virtio' name='org.qemu.guest_agent.0'/>
             </channel>
-            <memballoon model='virtio'/>
+            <memballoon model='none'/>
             <rng model='virtio'><backend model='random'>/dev/urandom</backend></rng>
           </devices>\(commandLine)
           \(Self.quickStart)
@@ -141,12 +141,14 @@ struct DomainXML: Sendable {
 
     private static let translation = "<tcg><tb-cache unit='MiB'>\(translationMiB)</tb-cache></tcg>"
 
+    /// Machines do not boot from the network, and the card's firmware is in a package that not every host has.
     var interface: String {
         """
         <interface type='\(network == nil ? "ethernet" : "network")'>
               <mac address='\(mac)'/>
               \(network.map { "<source network='\(XMLText.escape($0))'/>" } ?? "")
               <model type='virtio'/>
+              <rom enabled='no'/>
               <link state='\(isConnected ? "up" : "down")'/>
             </interface>
         """
@@ -215,12 +217,10 @@ extension DomainXML {
     /// Returns the XML with another file for the machine's own disk, and without the backing chain that libvirt recorded for the old
     /// one.
     static func replacingDisk(in xml: String, with path: String) -> String {
-        guard let reader = XMLReader(xml), let disk = reader.elements(at: "/domain/devices/disk[1]").first,
-            let file = disk.elements(forName: "source").first?.attribute(forName: "file")
-        else { return xml }
-        file.stringValue = path
-        for chain in disk.elements(forName: "backingStore") { chain.detach() }
-        return reader.document.rootElement()?.xmlString ?? xml
+        guard let disk = XMLReader(xml)?.elements(at: "/domain/devices/disk[1][source/@file]").first else { return xml }
+        for source in disk.elements(at: "source") { source.set("file", to: path) }
+        for chain in disk.elements(at: "backingStore") { chain.remove() }
+        return disk.documentText ?? xml
     }
 
     /// Returns the XML of a fork with anonymous memory instead of its template's file.
@@ -228,12 +228,11 @@ extension DomainXML {
     /// A restore overwrites all pages. With the file, the kernel would first copy each of them, and could not use huge pages.
     static func withoutMemoryFile(_ xml: String) -> String {
         guard let reader = XMLReader(xml) else { return xml }
-        for value in reader.elements(at: "/domain/*[local-name()='commandline']/*").compactMap({ $0.attribute(forName: "value") })
-        {
-            guard let match = value.stringValue?.prefixMatch(of: #/memory-backend-file,(id=ram0,size=\d+M),/#) else { continue }
-            value.stringValue = "memory-backend-ram,\(match.1)"
+        for argument in reader.elements(at: "/domain/*[local-name()='commandline']/*") {
+            guard let match = argument["value"]?.prefixMatch(of: #/memory-backend-file,(id=ram0,size=\d+M),/#) else { continue }
+            argument.set("value", to: "memory-backend-ram,\(match.1)")
         }
-        return reader.document.rootElement()?.xmlString ?? xml
+        return reader.documentText ?? xml
     }
 
     static func swarmdDisks(in xml: String) -> [SwarmdAttachment] {

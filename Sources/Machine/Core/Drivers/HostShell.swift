@@ -68,6 +68,7 @@ struct HostShell: Sendable {
             <init>\(XMLText.escape(command[0]))</init>
             \(command.dropFirst().map { "<initarg>\(XMLText.escape($0))</initarg>" }.joined())
           </os>
+          <features><capabilities policy='allow'/></features>
           <devices>
             <filesystem type='mount'><source dir='/'/><target dir='/'/></filesystem>
             <console type='pty'/>

@@ -6,6 +6,8 @@ struct DaemonFile {
     typealias Lists = [String: [String]]
 
     static let path = "/etc/docker/daemon.json"
+    /// A copy of this program's entries. `/usr/lib/swarmlab/restore-lists` (images/node) adds them to a file that was written anew.
+    static let copyPath = "/etc/docker/machine.json"
 
     private var text: String
     private var members: [String: Any]

@@ -16,7 +16,7 @@ struct GuestSettings: Sendable, Equatable {
 
     /// This program's drop-in for the engine's unit.
     static let dropInPath = "/etc/systemd/system/docker.service.d/10-machine.conf"
-    static let paths = [DaemonFile.path, dropInPath, "/etc/hostname", "/etc/hosts"]
+    static let paths = [DaemonFile.path, dropInPath, "/etc/hostname", "/etc/hosts", DaemonFile.copyPath]
 
     /// Prints each file in base64 on one line.
     static let script = """

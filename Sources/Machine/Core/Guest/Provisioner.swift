@@ -122,24 +122,27 @@ struct Provisioner: Sendable {
     }
 
     private func engine(gateway: String?) async throws -> EngineConfiguration {
-        let mirrored = try await ensureRegistry()
+        try await ensureRegistry()
         return EngineConfiguration(
             provider: machine.configuration.driverName, options: options.engine,
-            mirror: mirrored ? gateway.map { ImageRegistry(store: machine.store, address: $0).url } : nil,
+            mirror: gateway.map { "http://\($0):\(configuration.registryPort)" },
             network: configuration.hostOnlyCIDR.flatMap { try? IPv4Subnet($0) }, port: machine.enginePort)
     }
 
     /// Starts the lab network's image registry if necessary.
-    ///
-    /// - Returns: true if a registry is running.
-    @discardableResult
-    func ensureRegistry() async throws -> Bool {
-        guard let gateway = try await machine.driver.gateway() else { return false }
-        if try await ImageRegistry(store: machine.store, address: gateway).ensureRunning() { return true }
+    func ensureRegistry() async throws {
+        guard let gateway = try await machine.driver.gateway() else { return }
+        let registry = ImageRegistry(store: machine.store, address: gateway)
+        try await registry.ensureRunning()
+        guard configuration.imageOrder == nil, await !registry.isOurs(port: ImageRegistry.formerPort) else { return }
         log(
-            "No container images are built, so the engine pulls from the internet: "
-                + "\"\(Program.name) image build containers\" builds them.")
-        return false
+            "\"\(machine.name)\" pulls its images from port \(ImageRegistry.formerPort) of this computer, which another program has. "
+                + "End that program, then run \"\(Program.name) registry start\". New machines use another port.")
+    }
+
+    /// - Throws: `MachineError.failed` with a remedy if this computer's firewall blocks the machine.
+    func checkNetwork() async throws {
+        if let obstacle = try await NetworkProbe(machine: machine).obstacle() { throw MachineError.failed(obstacle.sentence) }
     }
 
     func waitForSSH() async throws {

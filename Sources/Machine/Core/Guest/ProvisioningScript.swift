@@ -32,6 +32,7 @@ struct ProvisioningScript: Sendable {
         lines += preparingLines
         lines += checkingLines(daemon)
         lines += hostnameLines
+        if settings.hasTLSProxy { lines.append(Self.put(0o644, DaemonFile.copyPath, try engine.daemonJSON())) }
         lines += engineLines(daemon)
         return lines.joined(separator: "\n") + "\n"
     }

@@ -1,5 +1,4 @@
 import Foundation
-import FoundationXML
 import Libvirt
 
 /// The libvirt network of the machines. Each machine has an address reservation, so its address never changes.
@@ -262,7 +261,7 @@ extension LabNetwork {
         guard let reader = XMLReader(xml) else { return [] }
         var names: [String: String] = [:]
         for host in reader.elements(at: "/network/dns/host") {
-            if let address = host["ip"] { names[address] = host.elements(forName: "hostname").first?.stringValue }
+            if let address = host["ip"] { names[address] = host.text(at: "hostname") }
         }
         return reader.elements(at: "/network/ip/dhcp/host").compactMap { host in
             guard let mac = host["mac"], let address = host["ip"] else { return nil }
@@ -288,8 +287,4 @@ extension LabNetwork {
             .map { IPv4Subnet(host: 0xC0A8_0001 | UInt32($0) << 8, prefix: 24) }
             .first { candidate in !taken.contains { $0.overlaps(candidate) } }
     }
-}
-
-extension XMLElement {
-    fileprivate subscript(attribute: String) -> String? { self.attribute(forName: attribute)?.stringValue }
 }

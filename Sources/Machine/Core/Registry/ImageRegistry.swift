@@ -1,16 +1,14 @@
 import Foundation
 import Processes
 
-/// Serves container images to the machines: Debian's docker-registry, listening only on port 5000 of the lab network. The engines
-/// use it as a mirror, so that images with public names are available without the internet.
+/// Starts and stops the registry of a lab network (``RegistryServer``), which the machines' engines use as a mirror of Docker Hub.
 public struct ImageRegistry: Sendable {
-    static let port = 5000
+    /// The port that machines of former releases ask.
+    static let formerPort = 5000
 
     let store: MachineStore
     /// The host's address on the lab network.
     let address: String
-    /// The registry whose images this one passes on; empty for the images of the labs.
-    var upstream = ProcessInfo.processInfo.environment[Self.upstreamVariable] ?? ""
 
     public init(store: MachineStore, address: String) {
         self.store = store
@@ -18,50 +16,64 @@ public struct ImageRegistry: Sendable {
     }
 
     private var folder: URL { store.root.appending(path: "registry").appending(path: address) }
+    /// JSON, which is YAML. A registry of a former release has the same file among its arguments.
     private var configurationFile: URL { folder.appending(path: "config.yml") }
     private var pidFile: URL { folder.appending(path: "registry.pid") }
     public var logFile: URL { folder.appending(path: "registry.log") }
-    public var url: String { "http://\(address):\(Self.port)" }
+    public var url: String { url(for: .publicFirst) }
 
-    /// Names an upstream registry, for example `https://registry-1.docker.io`. The registry is then a pull-through cache.
-    public static let upstreamVariable = "SWARMLAB_REGISTRY_UPSTREAM"
+    func url(for order: ImageOrder) -> String { "http://\(address):\(order.port)" }
 
-    /// Starts the registry unless it already serves the newest container images.
+    /// The line that the server prints when its ports are open.
+    public static let greeting = "Serving container images"
+
+    /// Starts the registry unless it already runs as it should.
     ///
-    /// - Returns: false if there is nothing to serve: no container images are built, and no upstream is set.
-    /// - Throws: `MachineError.failed` with the end of the registry's log.
-    @discardableResult
-    func ensureRunning() async throws -> Bool {
-        guard var configuration = try configuration() else { return false }
+    /// - Throws: `MachineError.failed` with the reason why it does not start.
+    func ensureRunning() async throws {
         let lock = try await FileLock.acquire(folder.appending(path: "lock"))
         defer { withExtendedLifetime(lock) {} }
-        let former = try? String(contentsOf: configurationFile, encoding: .utf8)
-        if former == configuration, processID != nil, await answers() { return true }
-        if !upstream.isEmpty, await !isReachable(upstream) {
-            // The registry would not start. Images that it has passed on before remain available.
-            configuration = try self.configuration(isOffline: true) ?? configuration
-            if former == configuration, processID != nil, await answers() { return true }
+        _ = try RegistrySettings.current(store: store)
+        guard let program = Program.companion("machine") ?? Command.path(of: "machine").map({ URL(filePath: $0) }) else {
+            throw MachineError.failed("cannot start the image registry, because the program machine is not beside this one")
         }
+        let configuration = try configuration(program: program)
+        let former = try? JSONDecoder().decode(RegistryServer.Configuration.self, from: Data(contentsOf: configurationFile))
+        if former == configuration, processID != nil, await isComplete(configuration) { return }
         await endProcess()
-        try Data(configuration.utf8).writePrivately(to: configurationFile)
-        // setsid -f detaches the registry from this process and its terminal. exec keeps the PID that the shell has written.
-        let script = "echo $$ > \"$2\"; exec \"$4\" serve \"$1\" > \"$3\" 2>&1 < /dev/null"
-        try await Command(
-            "setsid", ["-f", "sh", "-c", script, "sh", configurationFile.path, pidFile.path, logFile.path, Self.program]
-        ).output()
-        let outcome = try await poll(timeout: .seconds(15), every: .milliseconds(50)) { await answers() ? true : nil }
-        guard outcome.result != nil else {
-            await endProcess()
-            let log = (try? String(contentsOf: logFile, encoding: .utf8)) ?? ""
-            throw MachineError.failed(
-                "the image registry does not answer at \(url). Its log is \(logFile.path); the end:\n"
-                    + log.split(separator: "\n").suffix(5).joined(separator: "\n"))
-        }
-        return true
+        // Several users or stores can have machines in one network.
+        if await isOurs(port: ImageOrder.standInsFirst.port) { return }
+        try JSONEncoder().encode(configuration).writePrivately(to: configurationFile)
+        try await start(program)
     }
 
-    /// The package brings its own registry, because that of Debian starts a service on the same port.
-    private static var program: String { Program.companion("docker-registry")?.path ?? "docker-registry" }
+    private func start(_ program: URL) async throws {
+        // setsid detaches the registry from this process and its terminal, and keeps the PID.
+        let script = #"cd /; : >"$3"; setsid "$4" registry serve "$1" >"$3" 2>&1 </dev/null & echo $! >"$2""#
+        try await Command("sh", ["-c", script, "sh", configurationFile.path, pidFile.path, logFile.path, program.path]).output()
+        var log: String { (try? String(contentsOf: logFile, encoding: .utf8)) ?? "" }
+        let outcome = try await poll(timeout: .seconds(120), every: .milliseconds(20)) {
+            log.contains(Self.greeting) ? true : processID == nil && !log.isEmpty ? false : nil
+        }
+        guard outcome.result != true else { return }
+        await endProcess()
+        let reason = log.split(separator: "\n").suffix(5).joined(separator: "\n")
+        throw MachineError.failed(
+            "the image registry does not start: \(reason.isEmpty ? "\(logFile.path) has no reason" : reason)")
+    }
+
+    /// Returns false if the former port was taken when the registry started, and is free now.
+    private func isComplete(_ configuration: RegistryServer.Configuration) async -> Bool {
+        guard configuration.servesFormerPort else { return true }
+        return await TCPProbe.connects(host: address, port: Self.formerPort, timeout: .seconds(2))
+    }
+
+    /// Returns true if the program on a port is a registry of Swarmlab.
+    func isOurs(port: Int) async -> Bool {
+        guard await TCPProbe.connects(host: address, port: port, timeout: .seconds(2)) else { return false }
+        let words = ["--disable", "--silent", "--head", "--noproxy", "*", "--max-time", "5", "http://\(address):\(port)/v2/"]
+        return (try? await Command("curl", words).output())?.contains("Server: \(RegistryResponse.serverName)") ?? false
+    }
 
     /// Stops the registry if it is running.
     public func stop() async {
@@ -87,57 +99,39 @@ public struct ImageRegistry: Sendable {
         return names.sorted().map { ImageRegistry(store: store, address: $0) }.filter { $0.processID != nil }
     }
 
-    private func answers() async -> Bool {
-        await TCPProbe.connects(host: address, port: Self.port, timeout: .seconds(2))
-    }
-
     private func endProcess() async {
         guard let pid = processID else { return }
         kill(pid, SIGTERM)
-        let ended = try? await poll(timeout: .seconds(5), every: .milliseconds(50)) { processID == nil ? true : nil }
+        let ended = try? await poll(timeout: .seconds(5), every: .milliseconds(20)) { processID == nil ? true : nil }
         if ended?.result == nil { kill(pid, SIGKILL) }
     }
 
-    /// Any response counts, as most registries want a login first.
-    private func isReachable(_ upstream: String) async -> Bool {
-        let arguments = ["--silent", "--output", "/dev/null", "--max-time", "5", "\(upstream)/v2/"]
-        return (try? await Command("curl", arguments).run().succeeded) ?? false
-    }
-
-    /// - Parameter isOffline: true if the upstream registry does not answer.
-    private func configuration(isOffline: Bool = false) throws -> String? {
-        let storage: URL
-        if upstream.isEmpty {
-            let cache = ImageCache(store: store)
-            guard let newest = try cache.containerImages() else { return nil }
+    /// Adds the newest stand-ins to the registry's files, and describes the server for them.
+    private func configuration(program: URL) throws -> RegistryServer.Configuration {
+        let cache = ImageCache(store: store)
+        if let newest = try cache.containerImages() {
             try cache.servedImages.add(
                 newest,
                 after: cache.entries().filter { $0.kind == .containers && $0.folder.path != newest.path }.map(\.folder).reversed()
             )
-            storage = cache.servedImages.folder
-        } else {
-            // A pull-through cache writes to its storage, so it must not use the built images.
-            storage = store.cache.appending(path: "registry")
-            try MachineStore.makeFolder(storage)
         }
-        var text = """
-            version: 0.1
-            log:
-              level: warn
-            storage:
-              filesystem:
-                rootdirectory: \(Self.yaml(storage.path))
-              maintenance:
-                readonly:
-                  enabled: true
-            http:
-              addr: \(Self.yaml("\(address):\(Self.port)"))
-
-            """
-        if !upstream.isEmpty, !isOffline { text += "proxy:\n  remoteurl: \(Self.yaml(upstream))\n" }
-        return text
+        let hasFormerMachines = store.names().compactMap { try? store.load($0).driver }.contains {
+            $0.domainUUID != nil && $0.imageOrder == nil && ($0.hostOnlyCIDR?.hasPrefix("\(address)/") ?? true)
+        }
+        let file = program.resolvingSymlinksInPath()
+        return RegistryServer.Configuration(
+            address: address, store: store.root.path, cache: store.cache.path,
+            standInDigests: try cache.standInDigests().map(\.description).sorted(), servesFormerPort: hasFormerMachines,
+            program: "\(file.path) \(file.modificationDate?.timeIntervalSince1970 ?? 0)")
     }
+}
 
-    /// Quotes a YAML scalar.
-    private static func yaml(_ text: String) -> String { "'" + text.replacingOccurrences(of: "'", with: "''") + "'" }
+extension Machines {
+    /// Returns a line that names the stand-ins, if machines get them in place of public images.
+    public func standInNotice(for order: ImageOrder) async -> String? {
+        guard let names = try? ImageCache(store: store).standInNames(), !names.isEmpty else { return nil }
+        let list = "\(names.joined(separator: ", ")) are Swarmlab's stand-ins, not the public images"
+        guard order == .publicFirst else { return "As the lab file asks, \(list)" }
+        return await HubCache(store: store).obstacle().map { "\($0): unless they were pulled or loaded before, \(list)" }
+    }
 }

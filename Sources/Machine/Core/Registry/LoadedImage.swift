@@ -1,4 +1,3 @@
-import Crypto
 import Foundation
 import Processes
 
@@ -50,11 +49,6 @@ public struct ImageLoader: Sendable {
     ///
     /// - Throws: `MachineError.failed` if it is no such archive, names no image, or contains one for another architecture.
     public func load(_ archive: URL) async throws -> [LoadedImage] {
-        guard ProcessInfo.processInfo.environment[ImageRegistry.upstreamVariable, default: ""].isEmpty else {
-            throw MachineError.failed(
-                "images cannot be loaded while \(ImageRegistry.upstreamVariable) is set, because the registry then only passes on those of "
-                    + "another one")
-        }
         struct List: Decodable { var Tags: [String]? }
         let list = try await skopeo(["list-tags", "docker-archive:\(archive.path)"], reading: archive)
         let names = try JSONDecoder().decode(List.self, from: Data(list.utf8)).Tags ?? []
@@ -74,31 +68,21 @@ public struct ImageLoader: Sendable {
                 "dir:\(work.path)",
             ],
             reading: archive)
-        let manifest = try Data(contentsOf: work.appending(path: "manifest.json"))
-        let content = try JSONDecoder().decode(Manifest.self, from: manifest)
-        try checkArchitecture(work.appending(path: content.config.hex), of: name)
-        try RegistryStorage(folder: cache.servedImages.folder).add(
-            manifest, blobs: ([content.config] + content.layers).map { work.appending(path: $0.hex) },
-            to: LoadedImage.repository(of: name), tag: LoadedImage.tag(of: name))
-    }
-
-    private struct Manifest: Decodable {
-        struct Blob: Decodable {
-            var digest: String
-            var hex: String { String(digest.drop { $0 != ":" }.dropFirst()) }
-        }
-        var config: Blob
-        var layers: [Blob]
+        let file = work.appending(path: "manifest.json")
+        let blobs = ImageManifest(file: file)?.blobs.compactMap { ContentDigest($0.digest) } ?? []
+        guard let configuration = blobs.first else { throw MachineError.failed("skopeo wrote no manifest for \(name)") }
+        try checkArchitecture(work.appending(path: configuration.hex), of: name)
+        let (storage, digest) = (cache.loadedImages, try ContentDigest(ofFile: file))
+        for blob in blobs { try storage.add(work.appending(path: blob.hex), as: blob) }
+        try storage.add(file, as: digest)
+        // Last, so that the registry never serves a part of the image.
+        try storage.setTag(LoadedImage.tag(of: name), of: LoadedImage.repository(of: name), to: digest)
     }
 
     private func checkArchitecture(_ configuration: URL, of name: String) throws {
         struct Configuration: Decodable { var architecture: String? }
         let architecture = try JSONDecoder().decode(Configuration.self, from: Data(contentsOf: configuration)).architecture
-        #if arch(arm64)
-            let own = "arm64"
-        #else
-            let own = "amd64"
-        #endif
+        let own = Architecture.host.dockerName
         guard let architecture, architecture != own else { return }
         throw MachineError.failed(
             "\(name) is an image for \(architecture), and the machines have \(own) processors: build it with --platform linux/\(own)"
@@ -112,46 +96,5 @@ public struct ImageLoader: Sendable {
         do { return try await Command("skopeo", arguments).output() } catch CommandError.failed(_, _, let message) {
             throw MachineError.failed("cannot read the images in \(archive.path): \(message.split(separator: "\n").last ?? "")")
         }
-    }
-}
-
-/// The files of a registry: see `docker/registry/v2` in the documentation of the Distribution project.
-struct RegistryStorage {
-    let folder: URL
-
-    /// Adds an image. Its tag leads to it last, so that the registry never serves a part of it.
-    ///
-    /// - Parameter blobs: files that are named after their SHA-256 digests.
-    func add(_ manifest: Data, blobs: [URL], to repository: String, tag: String) throws {
-        let root = folder.appending(path: "docker/registry/v2")
-        let target = root.appending(path: "repositories/\(repository)")
-        for blob in blobs {
-            try store(blob, root)
-            try link(target.appending(path: "_layers/sha256/\(blob.lastPathComponent)/link"), to: blob.lastPathComponent)
-        }
-        let digest = SHA256.hash(data: manifest).map { String(format: "%02x", $0) }.joined()
-        let file = root.appending(path: "blobs/sha256/\(digest.prefix(2))/\(digest)/data")
-        try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
-        try manifest.write(to: file, options: .atomic)
-        let manifests = target.appending(path: "_manifests")
-        try link(manifests.appending(path: "revisions/sha256/\(digest)/link"), to: digest)
-        try link(manifests.appending(path: "tags/\(tag)/index/sha256/\(digest)/link"), to: digest)
-        try link(manifests.appending(path: "tags/\(tag)/current/link"), to: digest)
-    }
-
-    private func store(_ blob: URL, _ root: URL) throws {
-        let digest = blob.lastPathComponent
-        let file = root.appending(path: "blobs/sha256/\(digest.prefix(2))/\(digest)/data")
-        guard !FileManager.default.fileExists(atPath: file.path) else { return }
-        try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
-        // Another file system needs a copy, which must not be seen before it is complete.
-        let part = file.appendingPathExtension("part-\(UUID().uuidString)")
-        do { try FileManager.default.moveItem(at: blob, to: part) } catch { try FileManager.default.copyItem(at: blob, to: part) }
-        guard rename(part.path, file.path) == 0 else { throw MachineError.failed("cannot write to \(file.path)") }
-    }
-
-    private func link(_ file: URL, to digest: String) throws {
-        try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
-        try Data("sha256:\(digest)".utf8).write(to: file, options: .atomic)
     }
 }

@@ -129,6 +129,8 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
     private var injected: String?
     /// Digest of the ``SharedSwarmd`` below a container's own changes, such as a newer swarmd; nil if it shares none.
     var sharedSwarmd: String?
+    /// nil for machines that ask the image registry at its former port.
+    var imageOrder: ImageOrder?
 
     public var url: String?
     public var enginePort: Int?
@@ -173,6 +175,7 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
         try read(.injected, into: &injected)
         swarmdDigest = swarmd ?? injected
         try read(.sharedSwarmd, into: &sharedSwarmd)
+        try read(.imageOrder, into: &imageOrder)
         try read(.url, into: &url)
         try read(.enginePort, into: &enginePort)
     }
@@ -210,6 +213,7 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
         case swarmd = "SwarmdDigest"
         case injected = "Injected"
         case sharedSwarmd = "SharedSwarmd"
+        case imageOrder = "ImageOrder"
         case url = "URL"
         case enginePort = "EnginePort"
     }

@@ -30,6 +30,9 @@ public struct MachineStore: Sendable {
         self.cache = cache ?? set ?? (isInstance ? parent.deletingLastPathComponent() : self.root).appending(path: "cache")
     }
 
+    /// The folder with settings that a store shares with its instances.
+    var base: URL { instanceName == nil ? root : root.deletingLastPathComponent().deletingLastPathComponent() }
+
     private static let instances = "instances"
 
     /// Returns true for a folder with a complete store that only happens to be in a folder `instances`.
@@ -97,6 +100,8 @@ public struct MachineStore: Sendable {
     var poolLock: URL { hostLock("pool") }
     /// Held while a template is built or removed, and shared while a machine's disk is created upon it.
     func templateLock(_ digest: String) -> URL { hostLock("template-\(digest)") }
+    /// Held while the kernel is prepared for light machines.
+    var kernelLock: URL { hostLock("kernel") }
     /// Held while KVM is tested.
     var accelerationLock: URL { hostLock("acceleration") }
 

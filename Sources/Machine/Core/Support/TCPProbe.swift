@@ -2,11 +2,23 @@ import Foundation
 import Glibc
 
 /// Tests whether a TCP port accepts connections.
-enum TCPProbe {
-    static func connects(host: String, port: Int, timeout: Duration) async -> Bool {
+public enum TCPProbe {
+    public static func connects(host: String, port: Int, timeout: Duration) async -> Bool {
         let milliseconds = timeout.components.seconds * 1000 + timeout.components.attoseconds / 1_000_000_000_000_000
         let result = try? await blocking { connect(host, port, Int32(clamping: milliseconds)) }
         return result ?? false
+    }
+
+    /// Looks up the IPv4 address of a name. Blocks.
+    static func address(of name: String) -> String? {
+        var hints = addrinfo()
+        hints.ai_family = AF_INET
+        var found: UnsafeMutablePointer<addrinfo>?
+        guard getaddrinfo(name, nil, &hints, &found) == 0, let first = found else { return nil }
+        defer { freeaddrinfo(first) }
+        return first.pointee.ai_addr.withMemoryRebound(to: sockaddr_in.self, capacity: 1) {
+            IPv4Subnet.text(UInt32(bigEndian: $0.pointee.sin_addr.s_addr))
+        }
     }
 
     private static func connect(_ host: String, _ port: Int, _ milliseconds: Int32) -> Bool {

@@ -1,0 +1,74 @@
+import Foundation
+
+/// Tries what users do first: creates a light machine in an instance of its own, runs a container, and uses the network.
+struct MachineTrial: Sendable {
+    private let machines: Machines
+
+    init(_ own: Machines) {
+        machines = Machines(
+            store: own.store.instance("swarmlab-doctor"), libvirtURI: own.libvirtURI, certificatePaths: own.certificates.paths)
+    }
+
+    /// Returns the findings about containers, the kernel and the firewall. Nothing of the trial remains.
+    func run() async -> [Finding] {
+        if let obstacle = await ContainerObstacle.find(machines.containerHost) {
+            return [
+                Finding(.warning, "containers", "\"create --light\" does not work: \(obstacle.text)", remedy: obstacle.remedy)
+            ]
+        }
+        guard let lock = try? await FileLock.acquire(machines.store.cache.appending(path: ".doctor.lock")) else { return [] }
+        defer { withExtendedLifetime(lock) {} }
+        // A trial that was killed has left its machines.
+        await removeMachines()
+        let findings = await tryMachines()
+        // In a task of its own, because this one may be cancelled.
+        await Task { await removeMachines() }.value
+        return findings
+    }
+
+    private func tryMachines() async -> [Finding] {
+        var findings: [Finding] = []
+        do {
+            let machine = try await create("trial-1")
+            if HostFirewall.current.mayBlockPeers { _ = try await create("trial-2") }
+            let obstacle = try await NetworkProbe(machine: machine).obstacle(outside: await upstream())
+            findings.append(obstacle ?? Finding(.good, "firewall", "does not affect machines"))
+            let kernel = HostKernel.current(for: .engine, machines: 1)
+            findings += [kernel.moduleFinding, kernel.limitFinding].compactMap(\.self)
+            try await machine.driver.shell().check(Self.container, doing: "running a container")
+            return [Finding(.good, "containers", "\"create --light\" works")] + findings
+        } catch {
+            return [Finding(.warning, "containers", "\"create --light\" does not work: \(error)")] + findings
+        }
+    }
+
+    /// Runs a container with a memory limit. Its image needs no network.
+    private static let container = """
+        tar -ch /bin/true $(ldd /bin/true | grep -o '/[^ ]*') 2>/dev/null | docker import - trial >/dev/null &&
+            docker run --rm --memory 64m trial /bin/true
+        """
+
+    private func create(_ name: String) async throws -> Machine {
+        var request = CreateRequest(name: name)
+        request.isLight = true
+        request.checksNetwork = false
+        request.timeout = .seconds(180)
+        try await machines.create(request) { _ in }
+        return try machines.machine(name)
+    }
+
+    /// The address of Docker Hub, as a port beyond this computer; nil if its name is unknown here.
+    private func upstream() async -> NetworkProbe.Target? {
+        guard let address = try? URLComponents(string: RegistrySettings(store: machines.store).upstream), let name = address.host,
+            let host = try? await blocking({ TCPProbe.address(of: name) }), !host.hasPrefix("127."),
+            !HostInterfaces.subnets().contains(where: { IPv4Subnet.text($0.host) == host })
+        else { return nil }
+        return NetworkProbe.Target(host: host, port: address.port ?? (address.scheme == "http" ? 80 : 443))
+    }
+
+    private func removeMachines() async {
+        await machines.recover { _ in }
+        for (_, machine) in machines.all() { try? await machine.get().remove { _ in } }
+        machines.store.removeIfUnused()
+    }
+}

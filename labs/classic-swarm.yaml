@@ -7,6 +7,7 @@ description:
   en: Combine engines to one Docker host with classic Swarm and Consul.
   fr: Réunir plusieurs moteurs en un seul hôte Docker avec le Swarm classique et Consul.
 
+standIns: true
 defaults:
   role: none
   driver: virtualbox

@@ -5,6 +5,7 @@
 name: encrypted-network
 description: An encrypted overlay network between two machines, checked with packet counters.
 
+standIns: true
 orchestrator: swarmd
 defaults: {memory: 768}
 managers: 1

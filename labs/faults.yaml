@@ -7,6 +7,7 @@ description:
   en: Cut off, hang and kill the machines of a swarm, and see what still works.
   fr: Isoler, figer et tuer les machines d'un swarm, et voir ce qui fonctionne encore.
 
+standIns: true
 defaults: {memory: 768}
 managers: 3
 workers: 1

@@ -7,6 +7,7 @@ description:
   en: Roles, services and tasks, an overlay network, and a failing worker.
   fr: Rôles, services et tâches, un réseau overlay et un worker qui tombe en panne.
 
+standIns: true
 defaults:
   role: none
   memory: 768

@@ -5,6 +5,7 @@
 name: routing-mesh
 description: Published ports answer on every node, even during updates and failures.
 
+standIns: true
 orchestrator: swarmd
 defaults: {memory: 768}
 managers: 3

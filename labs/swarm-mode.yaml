@@ -7,6 +7,7 @@ description:
   en: docker info before and after docker swarm init, a stack and a secret.
   fr: docker info avant et après docker swarm init, une stack et un secret.
 
+standIns: true
 machines:
   manager:
     role: none

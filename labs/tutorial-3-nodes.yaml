@@ -7,6 +7,7 @@ description:
   en: Form a swarm of three machines and run a web service with five replicas.
   fr: Former un swarm de trois machines et y lancer un service web en cinq exemplaires.
 
+standIns: true
 defaults:
   role: none          # the steps form the swarm
   driver: virtualbox

@@ -7,6 +7,7 @@ description:
   en: Create four machines with docker-machine and form a swarm with the docker client on the host.
   fr: Créer quatre machines avec docker-machine et en faire un swarm depuis son propre ordinateur.
 
+standIns: true
 defaults:
   role: none
   driver: virtualbox

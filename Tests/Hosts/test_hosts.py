@@ -16,6 +16,7 @@ from playwright.sync_api import sync_playwright
 LESSON = Path(__file__).with_name("lesson.yaml")
 # Emulated processors of a busy CI.
 PATIENCE = 180
+NAMES = "'subjectAltName=DNS:*.example.test,DNS:lab.example.test'"
 
 
 def lab(*words: str, folder: Path = LESSON.parent, status: int = 0) -> str:
@@ -87,8 +88,28 @@ def test_unused_copies_of_folders_leave_the_host(tmp_path: Path) -> None:
     lab("down", "used")
 
 
-def test_students_go_on_after_their_host_has_failed() -> None:
-    output = lab("class", "up", LESSON.name, "--students", "anna,bob,carla", "--hosts", "root@big1,root@big2", "--light")
+def test_a_class_gets_the_trainers_address_and_registry(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "x.yaml").write_text("name: x\nmanagers: 1\n")
+    monkeypatch.setenv("SWARMLAB_REGISTRY_UPSTREAM", "http://127.0.0.1:1")
+    begin = ("class", "up", "x.yaml", "--hosts", "root@big1", "--light")
+    assert "one address for each host" in lab(*begin, "--address", "a.test,b.test", folder=tmp_path, status=2)
+    # Nothing answers at this address of the environment's network.
+    output = lab(*begin, "--address", "10.78.0.99", folder=tmp_path)
+    assert "https://10.78.0.99:8443 does not answer from this computer" in output
+    assert "127.0.0.1:1" in on_host("big1", "cat $MACHINE_STORAGE_PATH/registry.json")
+    assert "does not answer" not in lab(*begin, "--address", "10.78.0.11", folder=tmp_path)
+    assert "https://10.78.0.11:8443" in (tmp_path / "x-keys.html").read_text()
+    lab("class", "down")
+
+    on_host("big1", f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=x -addext {NAMES} -keyout {tmp_path}/key -out {tmp_path}/pem")
+    certificate = ("--certificate", f"{tmp_path}/pem", "--certificate-key", f"{tmp_path}/key")
+    assert "can begin at https://lab.example.test:8443" in lab(*begin, *certificate, folder=tmp_path)
+    lab("class", "down")
+
+
+def test_students_go_on_after_their_host_has_failed(tmp_path: Path) -> None:
+    students = ("--students", "anna,bob,carla")
+    output = lab("class", "up", str(LESSON), *students, "--hosts", "root@big1,root@big2", "--light", folder=tmp_path)
     keys = dict(re.findall(r"\((\w+)\) can begin at https://\S+ with key (\w+)", output))
     assert sorted(keys) == ["anna", "bob", "carla"]
     hosts = dict(re.findall(r"^\d +(\w+) +root@(big\d)", lab("class", "ls"), re.MULTILINE))

@@ -11,6 +11,12 @@ struct CommandContext: Sendable {
     }
     /// True if progress lines may be redrawn in place.
     var isTerminal = isatty(STDOUT_FILENO) == 1 && ProcessInfo.processInfo.environment["TERM"] != "dumb"
+    /// Prints a question and returns the answer; nil without a terminal.
+    var ask: @Sendable (String) -> String? = { question in
+        guard isatty(STDIN_FILENO) == 1 else { return nil }
+        FileHandle.standardError.write(Data(question.utf8))
+        return readLine() ?? ""
+    }
     /// Lets a signal cancel the running command, which then cleans up. Without it, signals end the process at once.
     var catchInterruptions: @Sendable () -> Void = {}
     var environment = ProcessInfo.processInfo.environment

@@ -34,6 +34,13 @@ struct PageOptions: ParsableArguments {
         }
     }
 
+    /// True if only this computer can open the page.
+    var isLocal: Bool {
+        var options = LabPage.Options()
+        if let host = listen.flatMap(Self.split)?.host { options.host = host }
+        return options.isLocal
+    }
+
     /// Splits `ADDRESS[:PORT]`. IPv6 addresses with a port are in brackets.
     static func split(_ text: String) -> (host: String, port: Int?)? {
         if let match = text.wholeMatch(of: #/\[([0-9A-Fa-f:.]+)\](?::([0-9]{1,5}))?/#) {
@@ -60,11 +67,11 @@ struct PageOptions: ParsableArguments {
         for index in shells.indices { shells[index].command.environment["TERM"] = "xterm-256color" }
         let (isLocal, opensBrowser) = (options.isLocal, !noBrowser)
         do {
-            try await LabPage(lab, shells: shells, options: options).run { address, file in
+            try await LabPage(lab, shells: shells, options: options).run { address in
                 Terminal.print("The page of lab \"\(lab.name)\": \(address)")
                 if !isLocal { Terminal.print("Whoever has this address controls the lab's machines.") }
                 Terminal.print("It is there until you press Ctrl-C.")
-                if opensBrowser { await Browser.open(file) }
+                if opensBrowser { Browser.open(address) }
             }
         } catch is CancellationError {
             return  // the usual end

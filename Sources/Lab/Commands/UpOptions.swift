@@ -34,10 +34,11 @@ struct UpOptions: ParsableArguments {
     }
 
     /// Also reads `docker-machine`'s variable, so that one setting applies to both programs.
-    var isLight: Bool { light || Self.isLight(in: ProcessInfo.processInfo.environment) }
+    var isLight: Bool { light || Self.chosenLight(in: ProcessInfo.processInfo.environment) == true }
 
-    static func isLight(in environment: [String: String]) -> Bool {
-        environment["MACHINE_LIGHT"].flatMap(GoLiteral.bool) ?? false
+    /// Returns nil if the user leaves the choice to `lab`. Every value that is not true forbids light machines.
+    static func chosenLight(in environment: [String: String]) -> Bool? {
+        environment["MACHINE_LIGHT"].flatMap { $0.isEmpty ? nil : GoLiteral.bool($0) ?? false }
     }
 
     var lab: LabUp.Options {

@@ -34,8 +34,8 @@ public struct LabPage: Sendable {
 
     /// Serves the page until the task is cancelled, or the lab is taken down.
     ///
-    /// - Parameter opened: receives the address, and a file that leads there.
-    public func run(opened: @escaping @Sendable (String, URL) async -> Void) async throws {
+    /// - Parameter opened: receives the address.
+    public func run(opened: @escaping @Sendable (String) async -> Void) async throws {
         let files = try PageFiles.shipped()
         let file = lab.store.pageFile(lab.name)
         let last = PageAddress.stored(in: file)
@@ -51,7 +51,7 @@ public struct LabPage: Sendable {
             let address = PageAddress(
                 scheme: options.credentials == nil ? "http" : "https", host: options.shownHost, port: port, key: key)
             try address.store(in: file)
-            await opened(address.text, file)
+            await opened(address.text)
         }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await page.run() }

@@ -2,8 +2,7 @@ import Foundation
 
 /// The address of a lab's page, with the key that opens it. Behind `#`, the key reaches neither logs nor other pages.
 ///
-/// It is stored in a small page that leads there. `xdg-open` gets the path of this file, because all users of a computer see the arguments of
-/// programs. The address remains the same until the lab is removed, so that a browser finds the page again.
+/// It is stored in a small page that leads there, and remains the same until the lab is removed, so that a browser finds the page again.
 struct PageAddress: Sendable, Equatable {
     var scheme = "http"
     var host: String

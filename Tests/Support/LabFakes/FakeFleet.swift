@@ -245,6 +245,8 @@ package final class FakeFleet: Fleet, Sendable {
 
     package func sshConfiguration(of name: String) async throws -> String { "Host \(name)" }
 
+    package func standInNotice(for order: ImageOrder) async -> String? { nil }
+
     package func loadImages(_ archive: URL) async throws -> [LoadedImage] {
         record("load \(archive.lastPathComponent)")
         return [LoadedImage(name: "shop:dev")]

@@ -27,10 +27,20 @@ struct BeginClass: AsyncParsableCommand {
     @Option(help: "The port for students on each host.")
     var port = 8443
 
+    @Option(
+        help: ArgumentHelp(
+            "The name or address at which students reach the host; for several hosts, one for each, separated by commas. "
+                + "(default: the name in --certificate, or the address that SSH uses)", valueName: "address"))
+    var address: String?
+
     @Option(help: "Language of the texts, such as en or fr. (default: that of the terminal)")
     var language: String?
 
-    @Flag(help: "Create containers instead of virtual machines. (default: where virtual machines would be emulated)")
+    @Flag(
+        help: """
+            Create containers instead of virtual machines. Students can then become root of the hosts. \
+            (default: after asking, where virtual machines would be emulated; never with MACHINE_LIGHT=0)
+            """)
     var light = false
 
     @Flag(help: "Begin although the hosts have too little memory or too few processors.")
@@ -50,10 +60,15 @@ struct BeginClass: AsyncParsableCommand {
             throw ValidationError("--certificate and --certificate-key belong together")
         }
         guard (1..<65536).contains(port) else { throw ValidationError("--port must be between 1 and 65535, not \(port)") }
+        if let wrong = addresses.first(where: { PageOptions.split($0).map { $0.port != nil } ?? true }) {
+            throw ValidationError("--address: \"\(wrong)\" is no name or address, such as lab.example.com; --port names the port")
+        }
         if let name, !Names.isLab(name) {
             throw ValidationError("--name: \"\(name)\" is invalid; use lower-case letters, digits and hyphens")
         }
     }
+
+    private var addresses: [String] { address?.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) } ?? [] }
 
     func run() async throws {
         CommandContext.current.catchInterruptions()
@@ -70,6 +85,7 @@ struct BeginClass: AsyncParsableCommand {
         let names = try students.map { try StudentNames.read($0) } ?? (plan.students.isEmpty ? [""] : plan.students.map(\.name))
         var director = options.director(plan)
         let rooms = try await prepare(&plan, director, found.topology)
+        try await chooseAddresses(&plan, director)
         try checkRoom(for: names.count, plan, rooms)
         let present = plan.students.count
         try plan.add(names) { plan in
@@ -83,7 +99,8 @@ struct BeginClass: AsyncParsableCommand {
         let errors = await director.apply()
         guard errors.isEmpty else { throw LabError(errors.joined(separator: "\n")) }
         try await wait(&director, start)
-        Terminal.print("Keys to print: \(try ClassSheet(director.plan).write(to: options.plans.sheet(name)).path)")
+        Terminal.print("Keys to print: \(try ClassSheet(director.plan).write(for: options.plans).path)")
+        for host in director.plan.hosts { if let problem = await host.problemOfAddress() { Terminal.printError(problem) } }
         Terminal.print("See who is where: lab class open \(name)")
     }
 
@@ -110,6 +127,7 @@ struct BeginClass: AsyncParsableCommand {
             guard let report = try await host.report(), report.version != nil else {
                 throw LabError("\(name) has no Swarmlab; install it with: lab host add \(name)")
             }
+            try await host.connection?.shareRegistrySettings(of: options.root, environment: CommandContext.current.environment)
             let known = plan.hosts.firstIndex { $0.name == name }
             let isLight = if let known { plan.hosts[known].isLight } else { try await isLight(host, topology) }
             let path = try await host.send(URL(filePath: plan.lab))
@@ -126,9 +144,43 @@ struct BeginClass: AsyncParsableCommand {
     }
 
     private func isLight(_ host: ClassHost, _ topology: Topology) async throws -> Bool {
-        if light || UpOptions.isLight(in: CommandContext.current.environment) { return true }
-        if topology.needsVirtualMachines { return false }
-        return try await host.run("lab class advise", within: .seconds(120)) == "light"
+        guard !light else { return true }
+        return try await Self.chooseLight(on: host.name) {
+            guard !topology.needsVirtualMachines else { return false }
+            return try await host.run("lab class advise", within: .seconds(120)) == "light"
+        }
+    }
+
+    /// Decides without `--light`. Light machines give students the host, so the trainer learns that first, and in a terminal agrees.
+    static func chooseLight(on host: String, isAdvised: () async throws -> Bool) async rethrows -> Bool {
+        if let chosen = UpOptions.chosenLight(in: CommandContext.current.environment) { return chosen }
+        guard try await isAdvised() else { return false }
+        Terminal.print(
+            "\(host) would have to emulate virtual machines, which is ten times slower than light machines. "
+                + "But on a light machine, a student can become root of \(host).")
+        guard let answer = CommandContext.current.ask("Use light machines? [y/N] ") else {
+            Terminal.print("Using light machines; MACHINE_LIGHT=0 prevents that.")
+            return true
+        }
+        return ["y", "yes"].contains(answer.trimmingCharacters(in: .whitespaces).lowercased())
+    }
+
+    /// Notes for each host the name under which students shall reach it.
+    private func chooseAddresses(_ plan: inout ClassPlan, _ director: ClassDirector) async throws {
+        guard addresses.isEmpty || addresses.count == plan.hosts.count else {
+            throw LabError(
+                "--address needs one address for each host, in this order: \(plan.hosts.map(\.name).joined(separator: ", "))")
+        }
+        for index in plan.hosts.indices {
+            if !addresses.isEmpty {
+                plan.hosts[index].publicName = PageOptions.split(addresses[index])?.host
+            } else if plan.hosts[index].address.isEmpty || certificate != nil {
+                // The sheets of a class that has begun remain true.
+                let host = try director.host(plan.hosts[index].name)
+                plan.hosts[index].publicName =
+                    await host.publicName(certificate: plan.certificate) ?? plan.hosts[index].publicName
+            }
+        }
     }
 
     private func checkRoom(for count: Int, _ plan: ClassPlan, _ rooms: [ClassRoom]) throws {
@@ -145,9 +197,15 @@ struct BeginClass: AsyncParsableCommand {
     private func wait(_ director: inout ClassDirector, _ start: SuspendingClock.Instant) async throws {
         var known: [Int: ClassStatus.Seat.Phase] = [:]
         var failures = 0
+        let deadline = SuspendingClock.now + .seconds(30)
         while true {
             for report in try await director.update() {
                 if let error = report.error { Terminal.printError(error) }
+                // A host that is serving needs a moment for another address.
+                let publicName = director.plan.hosts.first { $0.name == report.host }?.publicName
+                if let publicName, report.status?.address.contains(publicName) != true, SuspendingClock.now < deadline {
+                    continue
+                }
                 for seat in report.status?.seats ?? [] where known[seat.number] != seat.phase {
                     guard
                         let student = director.plan.students.first(where: { $0.number == seat.number && $0.host == report.host })

@@ -14,7 +14,7 @@ struct ClassCommand: AsyncParsableCommand {
 }
 
 extension StoreOptions {
-    private var root: URL { lab.store.folder.deletingLastPathComponent() }
+    var root: URL { lab.store.folder.deletingLastPathComponent() }
 
     var plans: ClassPlans { ClassPlans(root: root) }
 
@@ -110,7 +110,7 @@ struct OpenClass: AsyncParsableCommand {
         let address = "http://127.0.0.1:\(first)/class.html#\(director.plan.trainerKey)\(others)"
         Terminal.print("The trainer's page of class \"\(director.plan.name)\": \(address)")
         Terminal.print("It is there until you press Ctrl-C.")
-        if !noBrowser { await Browser.open(address) }
+        if !noBrowser { Browser.open(address) }
         do {
             while true {
                 try await Task.sleep(for: .seconds(5))
@@ -132,7 +132,7 @@ struct PrintSheet: AsyncParsableCommand {
     func run() async throws {
         var director = options.director(try options.plans.find(name))
         _ = try await director.update()
-        Terminal.print(try ClassSheet(director.plan).write(to: options.plans.sheet(director.plan.name)).path)
+        Terminal.print(try ClassSheet(director.plan).write(for: options.plans).path)
     }
 }
 

@@ -24,8 +24,16 @@ struct ClassSheet {
             "Le navigateur avertit qu'il ne connaît pas la page. Choisissez « Avancé », puis continuez. L'empreinte du certificat commence par",
         elsewhere: "Si cette adresse ne répond pas, essayez")
 
+    /// Writes the sheet beside the plan, and a copy into the current folder: browsers from snaps cannot read hidden folders.
+    ///
+    /// - Returns: the copy, if it can be written.
+    func write(for plans: ClassPlans) throws -> URL {
+        let stored = try write(to: plans.sheet(plan.name))
+        return (try? write(to: URL(filePath: "\(plan.name)-keys.html").absoluteURL)) ?? stored
+    }
+
     /// Only the user can read the file.
-    func write(to file: URL) throws -> URL {
+    private func write(to file: URL) throws -> URL {
         try? FileManager.default.removeItem(at: file)
         guard FileManager.default.createFile(atPath: file.path, contents: Data(html.utf8), attributes: [.posixPermissions: 0o600])
         else { throw LabError("cannot write \(file.path)") }

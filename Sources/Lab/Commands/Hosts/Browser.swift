@@ -1,4 +1,5 @@
 import Foundation
+import LabPage
 import Processes
 
 /// The user's browser.
@@ -8,22 +9,15 @@ enum Browser {
         return environment["DISPLAY"] != nil || environment["WAYLAND_DISPLAY"] != nil
     }
 
-    /// Opens a file.
-    static func open(_ file: URL) async {
+    /// Opens an address with a key, and returns at once. Without a browser, the printed address is enough.
+    static func open(_ address: String) {
         guard isThere else { return }
-        // Without a browser, the printed address is enough.
-        _ = try? await Processes.Command("xdg-open", [file.path]).run()
-    }
-
-    /// Opens an address with a key, which must not be among the arguments of a program: other users can see those.
-    static func open(_ address: String) async {
-        guard isThere else { return }
-        let file = FileManager.default.temporaryDirectory.appending(path: "lab-\(UUID().uuidString).html")
-        let page = "<!DOCTYPE html><meta http-equiv=\"refresh\" content=\"0; url=\(address)\"><a href=\"\(address)\">lab</a>"
-        guard FileManager.default.createFile(atPath: file.path, contents: Data(page.utf8), attributes: [.posixPermissions: 0o600])
-        else { return }
-        defer { try? FileManager.default.removeItem(at: file) }
-        await open(file)
-        try? await Task.sleep(for: .seconds(5))
+        Task {
+            try await PageInvitation(to: address).serve { invitation in
+                // A browser that starts now has to outlive this program.
+                _ = try await Processes.Command("sh", ["-c", #"setsid xdg-open "$0" </dev/null >/dev/null 2>&1 &"#, invitation])
+                    .run()
+            }
+        }
     }
 }

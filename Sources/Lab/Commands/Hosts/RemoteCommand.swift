@@ -25,6 +25,10 @@ struct RemoteCommand {
     /// - Returns: the exit status of `lab` there.
     func run() async throws -> Int32 {
         try checkVersion()
+        if verb is Up || verb is Run || verb is Learn || verb is Try || verb is Pull {
+            try await connection.shareRegistrySettings(
+                of: verb.options.store.folder.deletingLastPathComponent(), environment: CommandContext.current.environment)
+        }
         switch verb {
         case is Env: return try await RemoteEnvironment(connection, verb.options).print(try await output())
         case is SSHConfiguration:

@@ -47,6 +47,6 @@ actor RemotePage {
         let address = "http://127.0.0.1:\(local)/#\(match.3)"
         Terminal.print("The page of lab \"\(match.1)\" on \(connection.host): \(address)")
         answer(String(match.1))
-        if opensBrowser { await Browser.open(address) }
+        if opensBrowser { Browser.open(address) }
     }
 }

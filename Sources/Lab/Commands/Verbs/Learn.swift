@@ -92,11 +92,12 @@ struct Learn: LabVerb {
 
     /// Emulated machines would keep a learner waiting.
     private func isLight(_ topology: Topology, note: (String) -> Void) async throws -> Bool {
-        let isChosen = ProcessInfo.processInfo.environment["MACHINE_LIGHT"]?.isEmpty == false
+        let isChosen = UpOptions.chosenLight(in: ProcessInfo.processInfo.environment) != nil
         guard !up.isLight, !isChosen, try options.store.load(topology.name) == nil, !topology.needsVirtualMachines else {
             return up.isLight
         }
-        guard try await options.fleet().shouldBeLight() else { return false }
+        // Visitors from other computers could become root of this one.
+        guard browser.isLocal, try await options.fleet().shouldBeLight() else { return false }
         note(
             "This computer would have to emulate virtual machines, so the lesson uses containers (MACHINE_LIGHT=0 prevents that)")
         return true

@@ -5,8 +5,8 @@ struct Pull: LabVerb {
     static let configuration = CommandConfiguration(
         abstract: "Fetch the images of a lab, so that it works without the internet later.",
         discussion: """
-            The images go into the cache of the lab's registry, which needs a registry to fetch from: see \
-            SWARMLAB_REGISTRY_UPSTREAM in the documentation. Exit status 1 if an image cannot be fetched.
+            The images of Docker Hub go into a cache that all labs of this computer share, and stay there. Exit status 1 if an \
+            image cannot be fetched.
             """)
 
     @OptionGroup var options: LabOptions

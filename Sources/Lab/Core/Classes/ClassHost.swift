@@ -1,4 +1,5 @@
 import Foundation
+import MachineCore
 import Processes
 
 /// A computer with labs of a class: another one, through SSH, or this one.
@@ -37,6 +38,30 @@ public struct ClassHost: Sendable {
     public func report() async throws -> HostReport? {
         if let connection { return try await HostReport.ask(connection) }
         return try await HostReport.ofThisComputer()
+    }
+
+    /// Returns the name that students most likely can use: the first one in the certificate, or the host's address for SSH.
+    ///
+    /// - Parameter certificate: a PEM file there.
+    public func publicName(certificate: String?) async -> String? {
+        if let certificate, let text = try? await run("head -c 65536 \(ShellWord.quote(certificate))"),
+            let name = CertificateFiles.hostNames(inPEM: text).first(where: Self.isPublicName)
+        {
+            return name
+        }
+        guard let connection, let settings = try? await Command("ssh", ["-G"] + connection.host.destination).output() else {
+            return nil
+        }
+        // An alias means nothing on other computers, and neither does a host behind another one.
+        guard !settings.contains(#/(?m)^proxy(jump|command) /#), let name = settings.firstMatch(of: #/(?m)^hostname (\S+)$/#)?.1
+        else { return nil }
+        return Self.isPublicName(String(name)) ? String(name) : nil
+    }
+
+    /// Returns false for patterns, for names of the own computer, and for short names, which may stand only in this one's /etc/hosts.
+    static func isPublicName(_ name: String) -> Bool {
+        name.wholeMatch(of: #/[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)+/#) != nil && !name.hasPrefix("127.")
+            && !name.hasPrefix("localhost.")
     }
 
     /// Makes a lab file and everything beside it available there.
@@ -87,5 +112,22 @@ public struct ClassHost: Sendable {
     public func port(to port: Int) async throws -> Int {
         guard let connection else { return port }
         return try await connection.forward(preferred: port, to: "127.0.0.1:\(port)")
+    }
+}
+
+extension ClassPlan.Host {
+    /// Connects to the students' address from this computer.
+    ///
+    /// - Returns: the reason and a remedy if that fails.
+    public func problemOfAddress() async -> String? {
+        guard let parts = URLComponents(string: address), let host = parts.host, let port = parts.port else { return nil }
+        let opening = name == "localhost" ? HostFirewall.current.opening(port: port) : nil
+        guard await !TCPProbe.connects(host: host.trimmingCharacters(in: ["[", "]"]), port: port, timeout: .seconds(5)) else {
+            // A firewall lets this computer's own connections pass.
+            return opening.map { "students may not reach \(address), because this computer has a firewall. To open it: \($0)" }
+        }
+        return
+            "\(address) does not answer from this computer, so students may not reach it either. Open port \(port) in the firewall of "
+            + "\(name) (sudo ufw allow \(port)/tcp) and of its provider, or repeat the command with the right --address"
     }
 }

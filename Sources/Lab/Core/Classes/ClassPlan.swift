@@ -24,6 +24,8 @@ public struct ClassPlan: Codable, Sendable, Equatable {
         /// The path of the lab file there.
         public var lab: String
         public var isLight: Bool
+        /// The name or address at which students reach the host; nil for the first address of its own.
+        public var publicName: String?
         /// The address of the students' pages; empty until the host has reported it.
         public var address = ""
         public var fingerprint = ""
@@ -79,8 +81,8 @@ public struct ClassPlan: Codable, Sendable, Equatable {
         return ClassRoster(
             name: name, lab: host.lab,
             students: own.map { .init(number: $0.number, name: $0.name, key: $0.key, finishedSteps: $0.finishedSteps) },
-            trainerKey: trainerKey, isLight: host.isLight, language: language, port: port, certificate: certificate,
-            certificateKey: certificateKey,
+            trainerKey: trainerKey, isLight: host.isLight, language: language, publicName: host.publicName, port: port,
+            certificate: certificate, certificateKey: certificateKey,
             elsewhere: Dictionary(
                 others.compactMap { student in
                     addresses[student.host].map { (ClassKey.digest(student.key), $0) }

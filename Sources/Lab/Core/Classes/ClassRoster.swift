@@ -34,6 +34,8 @@ public struct ClassRoster: Codable, Sendable, Equatable {
     /// The address and port at which students find their pages, with TLS.
     public var address: String
     public var port: Int
+    /// The name or address that students type; nil for the first address of this host.
+    public var publicName: String?
     /// PEM files on this host; nil for a certificate of the store's authority.
     public var certificate: String?
     public var certificateKey: String?
@@ -42,7 +44,8 @@ public struct ClassRoster: Codable, Sendable, Equatable {
 
     public init(
         name: String, lab: String, students: [Student], trainerKey: String, isLight: Bool, language: String = "en",
-        address: String = "0.0.0.0", port: Int = 8443, certificate: String? = nil, certificateKey: String? = nil,
+        address: String = "0.0.0.0", publicName: String? = nil, port: Int = 8443, certificate: String? = nil,
+        certificateKey: String? = nil,
         elsewhere: [String: String] = [:]
     ) {
         self.name = name
@@ -52,6 +55,7 @@ public struct ClassRoster: Codable, Sendable, Equatable {
         self.isLight = isLight
         self.language = language
         self.address = address
+        self.publicName = publicName
         self.port = port
         self.certificate = certificate
         self.certificateKey = certificateKey

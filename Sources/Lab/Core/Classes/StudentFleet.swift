@@ -85,6 +85,7 @@ struct StudentFleet: Fleet {
         try await fleet.removeCheckpoint(checkpoint, of: machines)
     }
     func hostEnvironment(with variables: [String: String]) -> [String: String] { fleet.hostEnvironment(with: variables) }
+    func standInNotice(for order: ImageOrder) async -> String? { await fleet.standInNotice(for: order) }
     func loadImages(_ archive: URL) async throws -> [LoadedImage] { try await fleet.loadImages(archive) }
     func directAddresses() async -> [String] { await fleet.directAddresses() }
     func environment(of name: String) async throws -> [String: String] { try await fleet.environment(of: name) }

@@ -88,6 +88,9 @@ public protocol Fleet: Sendable {
     /// Adds the images of an archive to the registry from which the machines pull.
     func loadImages(_ archive: URL) async throws -> [LoadedImage]
 
+    /// Returns a line that names the stand-ins, if machines get them in place of public images.
+    func standInNotice(for order: ImageOrder) async -> String?
+
     /// The machines' addresses and subnets, for `NO_PROXY`: no proxy reaches them.
     func directAddresses() async -> [String]
 

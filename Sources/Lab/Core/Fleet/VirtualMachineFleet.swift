@@ -117,6 +117,8 @@ public struct VirtualMachineFleet: Fleet {
         try await ImageLoader(store: machines.store).load(archive)
     }
 
+    public func standInNotice(for order: ImageOrder) async -> String? { await machines.standInNotice(for: order) }
+
     public func directAddresses() async -> [String] {
         let drivers = machines.all().compactMap { try? $0.machine.get().configuration.driver }
         var subnets = Set(drivers.compactMap(\.hostOnlyCIDR))

@@ -32,6 +32,20 @@ public struct HostConnection: Sendable {
 
     private var sharing: [String] { socket.map { ["-o", "ControlPath=\($0)"] } ?? [] }
 
+    /// Gives the host the upstream and the login with which this computer fetches images, if it has any.
+    ///
+    /// - Parameter root: the machine store on this computer.
+    public func shareRegistrySettings(of root: URL, environment: [String: String]) async throws {
+        guard let settings = try RegistrySettings.exported(store: MachineStore(root: root), environment: environment) else {
+            return
+        }
+        let script = """
+            umask 077; store=${MACHINE_STORAGE_PATH:-$HOME/.docker/machine}; mkdir -p "$store" && cd "$store" || exit
+            cat >".registry.$$" && mv ".registry.$$" \(RegistrySettings.fileName)
+            """
+        try await run(script, input: settings, within: .seconds(20))
+    }
+
     // MARK: Connecting
 
     /// Connects, unless a connection exists.

@@ -67,6 +67,7 @@ public struct LabUp: Sendable {
 
         let created = Mutex<[String]>([])
         do {
+            async let standIns = lab.fleet.standInNotice(for: lab.topology.imageOrder)
             var summary = try await bringUpMachines(present, created)
             if !summary.resumed.isEmpty { try await waitForSwarm(before?.suspension?.swarm) }
             summary.updated = try await updateSwarmd()
@@ -79,6 +80,7 @@ public struct LabUp: Sendable {
             try lab.store.save(state)
             await DockerContext.update(for: lab)
             try await loadImages()
+            if let notice = await standIns { lab.events(.note(notice)) }
             return summary
         } catch {
             if options.keepsOnFailure { throw error }

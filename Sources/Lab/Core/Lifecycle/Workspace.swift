@@ -34,7 +34,10 @@ public struct Workspace: Sendable {
 
     /// Variables for commands on the host. Machines that `docker-machine` creates there get the lab's settings.
     public var hostEnvironment: [String: String] {
-        ["MACHINE_ORCHESTRATOR": topology.orchestrator.rawValue, "MACHINE_LIGHT": topology.isLight ? "1" : "0"]
+        [
+            "MACHINE_ORCHESTRATOR": topology.orchestrator.rawValue, "MACHINE_LIGHT": topology.isLight ? "1" : "0",
+            "MACHINE_STAND_INS": topology.imageOrder == .standInsFirst ? "1" : "0",
+        ]
     }
 
     /// The environment of a shell on the host in which `docker-machine` creates and finds the lab's machines.

@@ -19,6 +19,7 @@ struct LabFileReader {
             name: name, summary: lab.localizedText("description") ?? "", orchestrator: orchestrator, network: readNetwork(lab),
             machines: machines, variables: variables)
         topology.images = lab.strings("images") ?? []
+        topology.imageOrder = lab.bool("standIns") == true ? .standInsFirst : .publicFirst
         topology.steps = readSteps(lab, of: topology)
         return topology
     }

@@ -2,7 +2,7 @@
 enum LabKeys {
     static let lab = [
         "name", "description", "orchestrator", "network", "defaults", "groups", "managers", "workers", "machines", "variables",
-        "images", "steps",
+        "images", "standIns", "steps",
     ]
     static let settings = ["memory", "cpus", "disk", "driver", "engine", "labels", "availability", "role", "create"]
     static let machine = settings + ["group"]

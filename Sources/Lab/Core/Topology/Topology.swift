@@ -16,6 +16,7 @@ public struct Topology: Sendable {
     public var machines: [TopologyMachine]
     /// Images of this computer that the machines need: names, or paths of archives.
     public var images: [String] = []
+    public var imageOrder = ImageOrder.publicFirst
     /// Constants for `${name}` in steps.
     public var variables: [String: String]
     public var steps: [Step]
@@ -55,6 +56,7 @@ public struct Topology: Sendable {
         request.cidr = network
         request.orchestrator = orchestrator
         request.isLight = isLight
+        request.imageOrder = imageOrder
         return request
     }
 }

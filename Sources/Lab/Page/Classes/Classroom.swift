@@ -257,21 +257,21 @@ public actor Classroom {
     private func waitForOther(_ old: ClassRoster) async throws {
         while roster.map({
             $0.address == old.address && $0.port == old.port && $0.certificate == old.certificate
-                && $0.certificateKey == old.certificateKey
+                && $0.certificateKey == old.certificateKey && $0.publicName == old.publicName
         }) ?? true { try await Task.sleep(for: .seconds(1)) }
     }
 
     private func serveStudents(_ roster: ClassRoster) async throws {
         var options = LabPage.Options()
         options.host = roster.address
+        let shownHost = roster.publicName ?? options.shownHost
         let files: (certificate: URL, key: URL)
         if let certificate = roster.certificate, let key = roster.certificateKey {
             files = (URL(filePath: certificate), URL(filePath: key))
         } else {
-            files = try await host.certify(store.certificateFolder, options.names)
+            files = try await host.certify(store.certificateFolder, Set(options.names + [shownHost]).sorted())
         }
         let fingerprint = try ClassKey.fingerprint(ofCertificate: files.certificate)
-        let shownHost = options.shownHost
         let server = PageServer(
             // Students know this host by names of their network. Without a key, the page has no secrets.
             files: try .shipped(), isOwnName: { _ in true },

@@ -12,8 +12,9 @@ jobs:
     timeout-minutes: 90
     container:
       image: swift:6.2-bookworm
-      # The tests create network namespaces, libvirt domains and cgroups.
-      options: --privileged
+      # The tests create network namespaces, libvirt domains and cgroups. Light machines cannot keep their files on the container's
+      # overlayfs, and need modules of the runner's kernel.
+      options: --privileged --volume /var/tmp --volume /lib/modules:/lib/modules:ro
     steps:
       - run: apt-get update && apt-get install --yes make
       - uses: actions/checkout@v4

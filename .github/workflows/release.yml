@@ -7,7 +7,10 @@ on:
 
 jobs:
   package:
-    runs-on: ubuntu-latest
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 120
     container:
       image: swift:6.2-bookworm
@@ -19,9 +22,12 @@ jobs:
       - run: make package
       - name: Check that the tag names the programs' version
         run: test "v$(bin/lab --version)" = "$GITHUB_REF_NAME"
+      - name: Name the archive after its processor
+        if: runner.arch == 'ARM64'
+        run: for file in .build-packages/*.tar.zst; do mv "$file" "${file%.tar.zst}.aarch64.tar.zst"; done
       - uses: actions/upload-artifact@v4
         with:
-          name: packages
+          name: packages-${{ matrix.runner }}
           path: .build-packages/*
           include-hidden-files: true
           if-no-files-found: error
@@ -34,7 +40,8 @@ jobs:
     steps:
       - uses: actions/download-artifact@v4
         with:
-          name: packages
+          pattern: packages-*
+          merge-multiple: true
           path: packages
       - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --generate-notes packages/*
         env:

@@ -32,9 +32,11 @@ runs:
         gh release download "${release[@]}" --repo "$REPOSITORY" --dir "$packages" --pattern "*_$(dpkg --print-architecture).deb"
         sudo apt-get update --quiet
         sudo apt-get install --yes --quiet "$packages"/*.deb libvirt-daemon-driver-lxc acl
-        # The user of this job can use sudo anyway, and would only be in the group libvirt after another login.
+        # The user of this job can use sudo anyway. Debian's libvirt asks polkit, which looks the group up. Ubuntu's relies on the
+        # socket's permissions, where the group would only count after another login.
+        sudo usermod --append --groups libvirt "$(id -un)"
         sudo setfacl --modify "user:$(id -u):rw" /run/libvirt/libvirt-sock
-        echo MACHINE_LIGHT=1 >>"$GITHUB_ENV"
+        echo "MACHINE_LIGHT=${MACHINE_LIGHT:-1}" >>"$GITHUB_ENV"
     - name: Run the lab
       id: run
       if: inputs.lab != ''
@@ -48,7 +50,7 @@ runs:
         echo "folder=$folder" >>"$GITHUB_OUTPUT"
         read -ra options <<<"$OPTIONS"
         [[ -z $EACH ]] || options+=(--each "$EACH")
-        lab run "$LAB" --light --artifacts "$folder" --junit "$folder/results.xml" "${options[@]}"
+        lab run "$LAB" --artifacts "$folder" --junit "$folder/results.xml" "${options[@]}"
     - name: Upload the results
       if: always() && steps.run.outputs.folder
       uses: actions/upload-artifact@v4

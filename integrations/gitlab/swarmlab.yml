@@ -24,8 +24,10 @@
         sudo apt-get update --quiet
         sudo apt-get install --yes --quiet "$packages"/*.deb libvirt-daemon-driver-lxc
         rm -r "$packages"
-        sudo adduser "$(id -un)" libvirt
       fi
+      id -Gn "$(id -un)" | grep -qw libvirt || sudo usermod --append --groups libvirt "$(id -un)"
+      # In the newest systems, sg is in a package that is not always installed.
+      command -v sg >/dev/null || { sudo apt-get update --quiet && sudo apt-get install --yes --quiet util-linux-extra; }
   script:
     # The job's own login may be older than the membership in the group.
     - sg libvirt -c 'lab run "$LAB" --artifacts swarmlab --junit swarmlab/results.xml $LAB_OPTIONS'

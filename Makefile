@@ -14,13 +14,26 @@ export MACHINE_CACHE_PATH ?= $(HOME)/.docker/machine/cache
 # Swift Testing starts all tests at once by default, and then tests with timeouts fail on a busy host.
 export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 
-.PHONY: help setup build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-package test-page test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format lint clean
+# Test environments need root. Everything is built as the user.
+AS_ROOT = scripts/as-root
+
+.PHONY: help setup setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format lint clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
 
-setup: ## install missing Debian packages
+setup: ## install the Debian packages for building and using the programs
 	@scripts/setup
+
+setup-tests: ## install those for tests, linters and benchmarks, too
+	@scripts/setup --tests
+
+# These ask for the password before the build, if it will be needed afterwards. PPID is make.
+sudo:
+	@$(AS_ROOT) --ask $$PPID
+
+libvirt: setup
+	@scripts/with-libvirt --ask $$PPID
 
 # The programs are linked statically, because machines and users have no Swift libraries, and optimized for size, which saves memory in
 # every machine. Without exported symbols the linker drops unused code. Packed relocations need glibc 2.36.
@@ -50,15 +63,15 @@ images: build ## build missing guest and container images
 	@install -D bin/swarm images/containers/swarm/root/bin/swarm
 	bin/machine image build
 
-lab: images ## run the first tutorial on three machines
+lab: libvirt images ## run the first tutorial on three machines
 	scripts/with-libvirt bin/lab run labs/tutorial-3-nodes.yaml
 
-labs: images ## run every lab on virtual machines, one on a busy host, and the packages on a second computer
-	scripts/run-labs
-	scripts/run-labs --busy tutorial-3-nodes
+labs: sudo images ## run every lab on virtual machines, one on a busy host, and the packages on a second computer
+	$(AS_ROOT) scripts/run-labs
+	$(AS_ROOT) scripts/run-labs --busy tutorial-3-nodes
 	$(MAKE) test-host
 
-package: images ## build the packages in .build-packages: deb, rpm and tar
+package: setup-tests images ## build the packages in .build-packages: deb, rpm and tar
 	scripts/package
 
 PREFIX ?= /usr/local
@@ -67,8 +80,8 @@ install: ## install the built programs and labs: PREFIX=/usr/local, DESTDIR=
 	scripts/install-files "$(DESTDIR)$(PREFIX)"
 	test -e "$(DESTDIR)$(PREFIX)/bin/docker-machine" || ln -s machine "$(DESTDIR)$(PREFIX)/bin/docker-machine"
 
-test: setup ## run lint and the test tiers of CI
-	@scripts/test-tiers lint,test-compile test-build,test-unit test-node-faults+test-lab+test-bed,test-node-services+test-node-swarm+test-hosts,test-component+test-lab-faults+test-package+test-page+test-pytest
+test: sudo setup-tests ## run lint and the test tiers of CI
+	@scripts/test-tiers lint,test-compile test-build+test-packages,test-unit test-node-faults+test-lab+test-bed,test-node-services+test-node-swarm+test-hosts,test-component+test-lab-faults+test-package+test-page+test-pytest test-computer,test-network
 
 # Tests install debug builds in machines and images, so that CI compiles all packages only once.
 TESTED = $(abspath $(SCRATCH))/for-machines
@@ -77,10 +90,10 @@ TEST_BUNDLE = $(abspath scripts/run-tests) $(abspath $(SCRATCH)/$(CONFIGURATION)
 RUN_TESTS = $(TEST_BUNDLE) --no-parallel
 
 # scripts/test-tiers sets COMPILED when this was done: even without changes, it takes a minute while other tiers wait for it.
-test-compile: setup
+test-compile: setup-tests
 	$(if $(COMPILED),,swift build --build-tests $(SWIFT_FLAGS))
 
-test-build: test-compile page
+test-build: sudo test-compile page
 	@$(call LINK_PROGRAMS,$(SCRATCH)/$(CONFIGURATION))
 	@mkdir -p $(TESTED)
 	@cd $(SCRATCH)/$(CONFIGURATION) && for program in swarmd swarm; do \
@@ -96,27 +109,27 @@ test-unit: test-compile ## test logic, codecs and golden files
 	$(TEST_BUNDLE) --skip $(COMPONENTS) --skip 'Tests\.(Bed|Nodes|Upgrade)'
 
 test-component: test-build ## test the store with etcd, the kernel's network rules, and simulated swarms
-	$(RUN_TESTS) --filter $(COMPONENTS)
+	$(AS_ROOT) $(RUN_TESTS) --filter $(COMPONENTS)
 
 # These tests take long without KVM.
 LONG = 'Bed(Checkpoint|Fork|Template)Tests|BedMachineTests.*survives|BedSwarmdTests.*(replaced|boot)'
 
 test-bed: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-bed: test-build ## test libvirt and machine with light and virtual machines
-	scripts/testbed-test
-	scripts/testbed $(RUN_TESTS) --filter 'LibvirtTests\.Bed'
-	scripts/in-testbed $(RUN_TESTS) --filter 'MachineCoreTests\.Bed' --skip $(LONG)
+	$(AS_ROOT) scripts/testbed-test
+	$(AS_ROOT) scripts/testbed $(RUN_TESTS) --filter 'LibvirtTests\.Bed'
+	$(AS_ROOT) scripts/in-testbed $(RUN_TESTS) --filter 'MachineCoreTests\.Bed' --skip $(LONG)
 
 test-vm: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-vm: test-build ## test forks, templates, checkpoints and swarmd on virtual machines
-	scripts/in-testbed $(RUN_TESTS) --filter $(LONG)
+	$(AS_ROOT) scripts/in-testbed $(RUN_TESTS) --filter $(LONG)
 
 # The orchestrators under test. ORCHESTRATORS=engine verifies the tests themselves against Docker's Swarm mode.
 ORCHESTRATORS ?= swarmd
 NODE_TESTS = --filter 'EndToEndTests\.Nodes'
 
 test-node: test-build ## test swarms of light machines
-	SWARMLAB_SWARMD=$(TESTED)/swarmd SWARM=$(TESTED)/swarm ORCHESTRATORS="$(ORCHESTRATORS)" scripts/nodes-bed $(RUN_TESTS) $(NODE_TESTS)
+	SWARMLAB_SWARMD=$(TESTED)/swarmd SWARM=$(TESTED)/swarm ORCHESTRATORS="$(ORCHESTRATORS)" $(AS_ROOT) scripts/nodes-bed $(RUN_TESTS) $(NODE_TESTS)
 
 # The parts spend most of their time waiting, so they can run at the same time.
 SERVICE_TESTS = 'EndToEndTests\.Nodes(Attachable|Mesh|Network|Service|Update)'
@@ -128,36 +141,49 @@ test-node-services test-node-faults test-node-swarm: test-node
 
 test-page: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-page: test-build ## test the page of labs in Chromium
-	scripts/test-page
+	$(AS_ROOT) scripts/test-page
 
 test-hosts: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-hosts: test-build ## test labs and a class on two other computers
-	scripts/test-hosts
+	$(AS_ROOT) scripts/test-hosts
+
+test-network: export SWARMLAB_SWARMD = $(TESTED)/swarmd
+test-network: test-build ## test where images come from, firewalls and taken ports
+	$(AS_ROOT) scripts/test-network
 
 test-pytest: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-pytest: test-build ## test own images and stacks, and the example of pytest-swarmlab
-	scripts/test-pytest
+	$(AS_ROOT) scripts/test-pytest
 
 # make test-package SUITES='bookworm trixie' chooses Debian's releases.
 SUITES ?= bookworm
 PACKAGES = $(abspath $(SCRATCH))/packages
 
-test-package: test-build ## install the packages in a new system, and run labs there as an ordinary user
-	scripts/package $(PACKAGES)
-	scripts/test-package $(PACKAGES) $(SUITES)
+# scripts/test-tiers sets PACKAGED when this was done, because two tiers use the packages at the same time.
+test-packages: test-build
+	$(if $(PACKAGED),,scripts/package $(PACKAGES))
 
-test-host: package ## install the packages on an emulated computer with AppArmor and KVM, and create machines there
-	scripts/test-host .build-packages
+test-package: test-packages ## install the packages in a new system, and run labs there as an ordinary user
+	$(AS_ROOT) scripts/test-package $(PACKAGES) $(SUITES)
+
+test-computer: test-packages ## run a service on light machines on an emulated Debian 13 with systemd and cgroup v2
+	$(AS_ROOT) scripts/test-host $(PACKAGES) light
+
+# The names of files in Tests/Computers.
+COMPUTERS ?=
+
+test-host: sudo package ## try the packages on emulated computers of all kinds: COMPUTERS='sid ufw' chooses some
+	$(AS_ROOT) scripts/test-host .build-packages $(COMPUTERS)
 
 # Before the first release, the last state that was published.
-PREVIOUS ?= $(or $(shell git describe --tags --abbrev=0 HEAD^ 2>/dev/null),03b500b)
+PREVIOUS ?= $(or $(shell git describe --tags --abbrev=0 HEAD^ 2>/dev/null),483fc378)
 
 test-upgrade: export NEXT_SWARMD = $(TESTED)/swarmd
 test-upgrade: test-build ## test machines, labs and a rolling upgrade from the last release: PREVIOUS=v0.1.0 chooses another revision
-	scripts/test-upgrade $(PREVIOUS)
+	$(AS_ROOT) scripts/test-upgrade $(PREVIOUS)
 	@if [ -e .build-previous/images/node/root/usr/lib/swarmlab/container-init ]; then \
 		SWARMLAB_IMAGES=$(abspath .build-previous/images) SWARMLAB_SWARMD=$(abspath .build-previous/swarmd) \
-			scripts/nodes-bed $(RUN_TESTS) --filter 'EndToEndTests\.Upgrade'; \
+			$(AS_ROOT) scripts/nodes-bed $(RUN_TESTS) --filter 'EndToEndTests\.Upgrade'; \
 	else echo 'Not run: the upgrade of larger swarms, because $(PREVIOUS) has no light machines'; fi
 
 SEEDS ?=
@@ -177,48 +203,48 @@ LABS ?= $(filter-out $(VM_LABS) faults,$(patsubst labs/%.yaml,%,$(wildcard labs/
 
 test-lab test-lab-faults: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-lab: test-build ## run the labs on light machines: LABS=swarm-mode chooses some
-	scripts/run-labs --light $(LABS)
+	$(AS_ROOT) scripts/run-labs --light $(LABS)
 
 test-lab-faults: test-build ## run the lab about faults on light machines
-	scripts/run-labs --light faults
+	$(AS_ROOT) scripts/run-labs --light faults
 
-bench-machine: images ## measure machines and checkpoints
-	scripts/bench-machine
+bench-machine: sudo setup-tests images ## measure machines and checkpoints
+	$(AS_ROOT) scripts/bench-machine
 
-bench-lab: images ## compare a lab with Docker's Swarm mode, by step and program
-	scripts/bench-lab
+bench-lab: sudo setup-tests images ## compare a lab with Docker's Swarm mode, by step and program
+	$(AS_ROOT) scripts/bench-lab
 
-bench-testing: images ## measure lab try, lab load, and a fresh swarm for each test
-	scripts/bench-testing
+bench-testing: sudo setup-tests images ## measure lab try, lab load, and a fresh swarm for each test
+	$(AS_ROOT) scripts/bench-testing
 
-bench-class: images ## measure a class of 12 students
-	scripts/bench-class
+bench-class: sudo setup-tests images ## measure a class of 12 students
+	$(AS_ROOT) scripts/bench-class
 
-bench-swarm: images ## compare cluster operations with Docker's Swarm mode
-	scripts/nodes-bed scripts/bench-swarm
+bench-swarm: sudo setup-tests images ## compare cluster operations with Docker's Swarm mode
+	$(AS_ROOT) scripts/nodes-bed scripts/bench-swarm
 
-bench-services: images ## compare services with Docker's Swarm mode
-	scripts/nodes-bed scripts/bench-services
+bench-services: sudo setup-tests images ## compare services with Docker's Swarm mode
+	$(AS_ROOT) scripts/nodes-bed scripts/bench-services
 
-bench-mesh: images ## compare published ports and virtual addresses with Docker's Swarm mode
-	scripts/in-testbed scripts/bench-mesh --machines --runs 3
-	scripts/nodes-bed scripts/bench-mesh --runs 3 swarmd
+bench-mesh: sudo setup-tests images ## compare published ports and virtual addresses with Docker's Swarm mode
+	$(AS_ROOT) scripts/in-testbed scripts/bench-mesh --machines --runs 3
+	$(AS_ROOT) scripts/nodes-bed scripts/bench-mesh --runs 3 swarmd
 
-bench-classic: images ## compare classic Swarm with a single engine
-	SWARM=bin/swarm scripts/nodes-bed scripts/bench-classic
+bench-classic: sudo setup-tests images ## compare classic Swarm with a single engine
+	SWARM=bin/swarm $(AS_ROOT) scripts/nodes-bed scripts/bench-classic
 
 bench-scheduler: ## measure the scheduler
 	swift run --configuration release --scratch-path $(RELEASE)/bench bench-scheduler
 
-bench-scale: images ## measure a swarm of 1,000 simulated nodes
+bench-scale: sudo setup-tests images ## measure a swarm of 1,000 simulated nodes
 	$(BUILD_RELEASE) --product simulated-nodes
-	PATH="$(abspath $(RELEASE))/release:$$PATH" scripts/nodes-bed scripts/bench-scale
+	PATH="$(abspath $(RELEASE))/release:$$PATH" $(AS_ROOT) scripts/nodes-bed scripts/bench-scale
 
-bench-store: images ## create and remove 1,000 large configs on a manager with little memory
-	scripts/nodes-bed scripts/bench-store
+bench-store: sudo setup-tests images ## create and remove 1,000 large configs on a manager with little memory
+	$(AS_ROOT) scripts/nodes-bed scripts/bench-store
 
-bench-leaks: images ## measure what remains after 10,000 tasks
-	scripts/nodes-bed scripts/bench-leaks
+bench-leaks: sudo setup-tests images ## measure what remains after 10,000 tasks
+	$(AS_ROOT) scripts/nodes-bed scripts/bench-leaks
 
 simulate: setup ## run the simulations: SEEDS=5000 runs many, SEED=17 repeats one
 	SWARMLAB_SEEDS=$(SEEDS) SWARMLAB_SEED=$(SEED) nice swift test $(SWIFT_FLAGS) --filter 'SimulationTests'
@@ -226,7 +252,7 @@ simulate: setup ## run the simulations: SEEDS=5000 runs many, SEED=17 repeats on
 format: ## format the sources
 	swift format --in-place --recursive --parallel Package.swift Sources Tests Benchmarks
 
-lint: setup ## check formatting, scripts and the language of comments
+lint: setup-tests ## check formatting, scripts and the language of comments
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
 	scripts/lint-imports
 	scripts/lint-language

@@ -1,0 +1,18 @@
+# shellcheck shell=bash disable=SC2034,SC2016 # scripts/test-host reads the variables, and alice expands hers
+# Debian 13 as it is after its installation, with a service on two light machines. `make test` boots this computer.
+INCLUDE=libvirt-daemon-driver-lxc
+
+try() {
+    is_ordinary
+    serves_on_two_machines
+    prints '^web\..* / 64MiB$' 'machine ssh n2 "docker stats --no-stream --format \"{{.Name}} {{.MemUsage}}\""'
+    prints '^Mem: +1024 +[1-9][0-9]+ ' 'machine ssh n2 free -m'
+    prints docker_gwbridge 'machine ssh n2 docker network ls'
+    # The kernel is prepared, and the bridges of this computer are as unfiltered as before.
+    (($(cat /proc/sys/fs/inotify/max_user_instances) >= 1024 && $(cat /proc/sys/net/bridge/bridge-nf-call-iptables) == 0))
+    run 'machine kill n2'
+    virsh -c lxc:///system destroy n1@alice
+    eventually 30 eval '! pgrep -a "dockerd|nginx"'
+    run 'machine rm -y n1 n2'
+    nothing_is_left
+}

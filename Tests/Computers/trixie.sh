@@ -1,0 +1,42 @@
+# shellcheck shell=bash disable=SC2034,SC2016 # scripts/test-host reads the variables, and alice expands hers
+# A new user's first hour on Debian 13 without KVM: the first tutorial, a lesson, the page, a Compose file and a class.
+INCLUDE=libvirt-daemon-driver-lxc,skopeo,xdg-utils MINUTES=60 UNPACKS=yes
+
+try() {
+    is_ordinary
+    modprobe --remove kvm_amd || :
+    new_member_needs_no_new_login
+    prints '20 steps, 20 passed' 'lab run --light tutorial-3-nodes'
+    run 'LANG=C.UTF-8 TERM=xterm /opt/swarmlab/scripts/follow-lesson tutorial-3-nodes'
+    browser_finds_the_page
+    run 'lab down tutorial-3-nodes'
+    printf 'name: shop\nservices:\n  web: {image: traefik/whoami, command: --port 81, ports: ["8080:81"]}\n' >/home/alice/compose.yaml
+    prints 'shop_web runs \(1/1\)' 'lab try --light compose.yaml'
+    class_asks_first
+    nothing_is_left
+}
+
+# `make lab` adds its user to the group, and goes on in the same login.
+new_member_needs_no_new_login() {
+    useradd --create-home --groups libvirt bob
+    setpriv --reuid bob --regid bob --clear-groups --reset-env /opt/swarmlab/scripts/with-libvirt sh -c 'id -Gn && virsh -c qemu:///system uri' |
+        grep -w libvirt
+}
+
+# The browser gets an address without the key, and can read no files, as one from a snap.
+browser_finds_the_page() {
+    printf '#!/bin/sh\necho "$1" >argument && curl -sS -L -w "%%{url_effective}" "$1" >visit.new && mv visit.new visit\n' >/usr/local/bin/xdg-open
+    chmod 755 /usr/local/bin/xdg-open
+    run 'DISPLAY=:0 lab open tutorial-3-nodes & timeout 120 sh -c "until [ -e visit ]; do sleep 1; done"; kill $!; wait'
+    grep page.js /home/alice/visit
+    grep -E '^http://127.0.0.1:[0-9]+/[0-9a-f]+$' /home/alice/argument
+}
+
+class_asks_first() {
+    local command='lab class up one-node.yaml --students anna --address 127.0.0.1'
+    OUTPUT=$(as_user "echo y | script --quiet --return --command '$command' /dev/null")
+    [[ $OUTPUT == *'can become root of localhost'*'Use light machines?'*'can begin at https://127.0.0.1:8443'* ]]
+    prints 'https://127.0.0.1:8443' 'cat one-node-keys.html'
+    prints page.js 'curl -sS --insecure https://127.0.0.1:8443/'
+    run 'lab class down'
+}

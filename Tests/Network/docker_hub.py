@@ -1,0 +1,100 @@
+"""A registry that behaves as Docker Hub does: with tokens, lists of platforms, layers on another host, and 401 for unknown names."""
+
+import base64
+import hashlib
+import io
+import json
+import platform
+import tarfile
+import threading
+import time
+from collections import Counter
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+ARCHITECTURE = {"x86_64": "amd64", "aarch64": "arm64"}[platform.machine()]
+OCI = "application/vnd.oci.image."
+
+
+class DockerHub(ThreadingHTTPServer):
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        self.tags: dict[str, str] = {}
+        self.files: dict[str, bytes] = {}
+        self.downloads: Counter[str] = Counter()
+        self.users: set[str] = set()
+        self.is_limited = False
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def publish(self, name: str, text: str) -> str:
+        """Adds an image that prints a text, and returns the digest of its layer."""
+        layer = io.BytesIO()
+        with tarfile.open(fileobj=layer, mode="w") as archive:
+            for path, content in (("cat", Path("/bin/busybox").read_bytes()), ("text", text.encode())):
+                entry = tarfile.TarInfo(path)
+                entry.size, entry.mode = len(content), 0o755
+                archive.addfile(entry, io.BytesIO(content))
+        blob = self.add(layer.getvalue(), "layer.v1.tar")
+        system = {"architecture": ARCHITECTURE, "os": "linux"}
+        settings = {**system, "config": {"Cmd": ["/cat", "/text"]}, "rootfs": {"type": "layers", "diff_ids": [blob["digest"]]}}
+        image = {"schemaVersion": 2, "config": self.add(json.dumps(settings).encode(), "config.v1+json"), "layers": [blob]}
+        manifest = self.add(json.dumps(image).encode(), "manifest.v1+json")
+        index = {"schemaVersion": 2, "mediaType": f"{OCI}index.v1+json", "manifests": [{**manifest, "platform": system}]}
+        self.tags[name] = str(self.add(json.dumps(index).encode(), "index.v1+json")["digest"])
+        return str(blob["digest"])
+
+    def add(self, content: bytes, kind: str) -> dict[str, str | int]:
+        digest = "sha256:" + hashlib.sha256(content).hexdigest()
+        self.files[digest] = content
+        return {"mediaType": OCI + kind, "digest": digest, "size": len(content)}
+
+
+class Handler(BaseHTTPRequestHandler):
+    server: DockerHub
+
+    def do_HEAD(self) -> None:
+        self.do_GET()
+
+    def do_GET(self) -> None:
+        hub, authorization = self.server, self.headers.get("Authorization", "")
+        if self.path.startswith("/token"):
+            user, _, password = base64.b64decode(authorization.removeprefix("Basic ")).decode().partition(":")
+            is_known = not user or password == "right password"
+            return self.reply(200 if is_known else 401, json.dumps({"token": f"of-{user}"}).encode())
+        if self.path.startswith("/layers/"):
+            # Storage services refuse the registry's tokens.
+            return self.reply(400) if authorization else self.send_file(self.path.removeprefix("/layers/"))
+        challenge = {"WWW-Authenticate": f'Bearer realm="{hub.url}/token",service="hub"'}
+        if not authorization.startswith("Bearer of-"):
+            return self.reply(401, headers=challenge)
+        if self.path == "/v2/":
+            return self.reply(200)
+        hub.users.add(authorization.removeprefix("Bearer of-"))
+        repository, kind, reference = self.path.removeprefix("/v2/").rsplit("/", 2)
+        digest = hub.tags.get(f"{repository}:{reference}", reference)
+        if hub.is_limited:
+            return self.reply(429)
+        if digest not in hub.files:
+            return self.reply(401, headers=challenge)
+        if kind == "blobs":
+            return self.reply(307, headers={"Location": f"http://localhost:{hub.server_port}/layers/{digest}"})
+        return self.send_file(digest)
+
+    def send_file(self, digest: str) -> None:
+        if self.command == "GET":
+            self.server.downloads[digest] += 1
+        self.reply(200, self.server.files[digest], {"Docker-Content-Digest": digest})
+
+    def reply(self, status: int, body: bytes = b"", headers: dict[str, str] | None = None) -> None:
+        self.send_response(status)
+        for name, value in {**(headers or {}), "Content-Length": str(len(body))}.items():
+            self.send_header(name, value)
+        self.end_headers()
+        # Slowly, so that pulls overlap.
+        for start in range(0, len(body) if self.command == "GET" else 0, 1 << 18):
+            self.wfile.write(body[start : start + (1 << 18)])
+            time.sleep(0.1 if start else 0)
+
+    def log_message(self, format: str, *args: object) -> None:
+        pass

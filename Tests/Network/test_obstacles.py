@@ -1,0 +1,40 @@
+"""Firewalls and other programs on the host."""
+
+import socket
+from pathlib import Path
+
+import pytest
+from commands import dropping, on, sh
+
+
+def remains() -> str:
+    return sh("machine ls -q; virsh -q -c lxc:///system list --all; virsh -q net-list --all; pgrep -af 'registry [s]erve' || :")
+
+
+def test_port_5000_stays_free() -> None:
+    sh("machine create n1")
+    with socket.create_server(("0.0.0.0", 5000)):
+        on("n1", "docker pull busybox")
+    sh("machine rm -y n1")
+
+
+def test_a_taken_port_is_named() -> None:
+    with socket.create_server(("0.0.0.0", 27315)):
+        assert "another program listens on port 27315" in sh("machine create n1", fails=True)
+    assert remains() == ""
+
+
+@pytest.mark.parametrize(("port", "target"), [(27315, "the image registry"), (53, "this computer's name server")])
+def test_a_firewall_is_named_with_a_fix_that_works(port: int, target: str, tmp_path: Path) -> None:
+    (tmp_path / "x.yaml").write_text("name: x\nmachines: {m1: none}\n")
+    with dropping(f"! -i lo -p tcp --dport {port}"):
+        output = sh(f"lab up {tmp_path}/x.yaml", fails=True)
+        assert f"a firewall of this computer keeps the machines from reaching {target}" in output
+        assert remains() == ""
+        assert "warn firewall: a firewall of this computer" in sh("machine doctor")
+        fix = output.partition("To fix it: ")[2].splitlines()[0].replace("sudo ", "")
+        sh(fix)
+        findings = sh("machine doctor")
+        assert "ok   firewall" in findings and 'ok   containers: "create --light" works' in findings
+        sh(fix.replace("-I INPUT", "-D INPUT"))
+    assert remains() == ""

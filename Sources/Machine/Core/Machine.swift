@@ -193,6 +193,11 @@ extension Machine {
         try await provisioner.waitForSSH()
         log("Detecting the provisioner...")
         try await provisioner.ensureRegistry()
+        // A firewall may have been switched on since the machine was created. The machine runs, so that is no error.
+        let firewall = HostFirewall.current
+        if firewall.hasUFW || firewall.hasFirewalld, let obstacle = try? await NetworkProbe(machine: self).obstacle() {
+            log("Warning: \(obstacle.sentence)")
+        }
         try await provisioner.waitForEngine()
     }
 

@@ -64,9 +64,19 @@ public struct ImageLoad: Sendable {
         events(.note("Reading \(image) from \(engine)"))
         let archive = FileManager.default.temporaryDirectory.appending(path: "lab-image-\(UUID().uuidString).tar")
         defer { try? FileManager.default.removeItem(at: archive) }
-        let format = engine == "podman" ? ["--format", "docker-archive"] : []
-        try await Processes.Command(engine, ["image", "save"] + format + ["--output", archive.path, image]).output()
+        try await Self.save(image, from: engine, to: archive.path)
         try await load(archive)
+    }
+
+    /// Writes an image of Docker or Podman to an archive.
+    public static func save(_ image: String, from engine: String, to archive: String) async throws {
+        let format = engine == "podman" ? ["--format", "docker-archive"] : []
+        // Through a pipe, because a Docker from a snap has a /tmp of its own.
+        let saving = ["-o", "pipefail", "-c", #""$@" | cat >"$0""#, archive, engine, "image", "save"] + format + [image]
+        let result = try await Processes.Command("bash", saving).run()
+        guard result.succeeded else {
+            throw LabError("cannot save the image \(image): \(result.errorText.nonEmptyLines.last ?? "")")
+        }
     }
 
     private func load(_ archive: URL) async throws {

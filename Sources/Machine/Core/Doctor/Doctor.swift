@@ -120,18 +120,23 @@ public struct Doctor: Sendable {
         Tool(name: "curl", package: "curl", purpose: "fetch images from Docker Hub", isRequired: false),
         Tool(name: "docker", package: "docker.io", fedora: "docker-cli", purpose: "talk to the engines", isRequired: false),
         Tool(name: "virsh", package: "libvirt-clients", fedora: "libvirt-client", purpose: "show consoles", isRequired: false),
+        Tool(name: "qemu-img", package: "qemu-utils", fedora: "qemu-img", purpose: "build and unpack images", isRequired: false),
+        Tool(name: "skopeo", package: "skopeo", purpose: "load and build container images", isRequired: false),
+    ]
+
+    private static let builders = [
         Tool(
             name: "docker-registry", package: "docker-registry", fedora: "docker-distribution", purpose: "build container images",
             isRequired: false),
         Tool(name: "mmdebstrap", package: "mmdebstrap", purpose: "build images", isRequired: false),
-        Tool(name: "qemu-img", package: "qemu-utils", fedora: "qemu-img", purpose: "build images", isRequired: false),
-        Tool(name: "skopeo", package: "skopeo", purpose: "build container images", isRequired: false),
+        Tool(
+            name: "newuidmap", package: "uidmap", fedora: "shadow-utils", purpose: "build images without root", isRequired: false),
     ]
 
     private func tools() -> [Finding] {
-        let builder = Tool(
-            name: "newuidmap", package: "uidmap", fedora: "shadow-utils", purpose: "build images without root", isRequired: false)
-        return (Self.tools + (geteuid() == 0 ? [] : [builder])).map { tool in
+        // The package swarmlab-images leaves nothing to build.
+        let builders = ImageRecipe.packagedImages == nil ? Self.builders.filter { $0.name != "newuidmap" || geteuid() != 0 } : []
+        return (Self.tools + builders).map { tool in
             if let path = Program.companion(tool.name)?.path ?? Command.path(of: tool.name) {
                 // Programs from snap cannot read hidden folders.
                 guard tool.name == "docker", path.hasPrefix("/snap/"), machines.store.root.path.contains("/.") else {

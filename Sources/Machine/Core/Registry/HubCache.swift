@@ -55,8 +55,7 @@ struct HubCache: Sendable {
     /// Returns a sentence that says why no images can be downloaded; nil if Docker Hub answers.
     func obstacle() async -> String? {
         do { try await notingSilence { try await $0.ping() } } catch let failure as HubClient.Failure {
-            // Some caches of companies only answer for images.
-            return failure == .missing ? nil : describe(failure)
+            return describe(failure)
         } catch { return "\(error)" }
         return nil
     }

@@ -31,7 +31,9 @@ struct HubClient: Sendable {
     /// Checks that the registry answers at all.
     func ping(connectingWithin seconds: Int = Self.connectTimeout) async throws {
         let response = try await Request(url: "\(settings.upstream)/v2/", connectTimeout: seconds).send()
-        if response.status != 401 { try response.check() }
+        guard [200, 401].contains(response.status) else {
+            throw Failure.unreachable("HTTP status \(response.status)", isSilent: false)
+        }
     }
 
     func checkLogin() async throws {

@@ -17,13 +17,16 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 # Test environments need root. Everything is built as the user.
 AS_ROOT = scripts/as-root
 
-.PHONY: help setup setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format lint clean
+.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format lint clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
 
 setup: ## install the Debian packages for building and using the programs
 	@scripts/setup
+
+setup-package:
+	@scripts/setup --package
 
 setup-tests: ## install those for tests, linters and benchmarks, too
 	@scripts/setup --tests
@@ -71,7 +74,7 @@ labs: sudo images ## run every lab on virtual machines, one on a busy host, and 
 	$(AS_ROOT) scripts/run-labs --busy tutorial-3-nodes
 	$(MAKE) test-host
 
-package: setup-tests images ## build the packages in .build-packages: deb, rpm and tar
+package: setup-package images ## build the packages in .build-packages: deb, rpm and tar
 	scripts/package
 
 PREFIX ?= /usr/local

@@ -12,7 +12,7 @@ try() {
     (($(cat /proc/sys/fs/inotify/max_user_instances) >= 1024 && $(cat /proc/sys/net/bridge/bridge-nf-call-iptables) == 0))
     run 'machine kill n2'
     virsh -c lxc:///system destroy n1@alice
-    eventually 30 eval '! pgrep -a "dockerd|nginx"'
+    eventually 30 eval '! pgrep -a "dockerd|httpd"'
     run 'machine rm -y n1 n2'
     nothing_is_left
 }

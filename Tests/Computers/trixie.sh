@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test-host reads the variables, and alice expands hers
 # A new user's first hour on Debian 13 without KVM: the first tutorial, a lesson, the page, a Compose file and a class.
-INCLUDE=libvirt-daemon-driver-lxc,skopeo,xdg-utils MINUTES=60 UNPACKS=yes
+INCLUDE=libvirt-daemon-driver-lxc,skopeo,login MINUTES=60 UNPACKS=yes
 
 try() {
     is_ordinary
@@ -18,9 +18,13 @@ try() {
 
 # `make lab` adds its user to the group, and goes on in the same login.
 new_member_needs_no_new_login() {
-    useradd --create-home --groups libvirt bob
-    setpriv --reuid bob --regid bob --clear-groups --reset-env /opt/swarmlab/scripts/with-libvirt sh -c 'id -Gn && virsh -c qemu:///system uri' |
-        grep -w libvirt
+    local login=(setpriv --reuid bob --regid bob --clear-groups --reset-env /opt/swarmlab/scripts/with-libvirt)
+    id bob || useradd --create-home --groups libvirt bob
+    "${login[@]}" virsh -c qemu:///system uri
+    # As on Ubuntu.
+    chgrp libvirt /run/libvirt/libvirt-sock
+    chmod 660 /run/libvirt/libvirt-sock
+    "${login[@]}" sh -c 'id -Gn && virsh -c qemu:///system uri' | grep -w libvirt
 }
 
 # The browser gets an address without the key, and can read no files, as one from a snap.

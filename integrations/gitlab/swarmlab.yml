@@ -26,14 +26,12 @@
         rm -r "$packages"
       fi
       id -Gn "$(id -un)" | grep -qw libvirt || sudo usermod --append --groups libvirt "$(id -un)"
-      # In the newest systems, sg is in a package that is not always installed.
-      command -v sg >/dev/null || { sudo apt-get update --quiet && sudo apt-get install --yes --quiet util-linux-extra; }
   script:
-    # The job's own login may be older than the membership in the group.
-    - sg libvirt -c 'lab run "$LAB" --artifacts swarmlab --junit swarmlab/results.xml $LAB_OPTIONS'
+    # The job's own login may be older than the membership in the group, and not every system has sg.
+    - sudo --preserve-env --user "$(id -un)" env PATH="$PATH" lab run "$LAB" --artifacts swarmlab --junit swarmlab/results.xml $LAB_OPTIONS
   after_script:
     # No later job has this instance, so none would remove its machines.
-    - if [ "$CI_JOB_STATUS" = canceled ]; then sg libvirt -c 'lab down "$LAB"'; fi
+    - if [ "$CI_JOB_STATUS" = canceled ]; then sudo --preserve-env --user "$(id -un)" lab down "$LAB"; fi
   artifacts:
     when: always
     paths: [swarmlab]

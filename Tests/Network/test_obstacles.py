@@ -18,9 +18,17 @@ def test_port_5000_stays_free() -> None:
     sh("machine rm -y n1")
 
 
-def test_a_taken_port_is_named() -> None:
-    with socket.create_server(("0.0.0.0", 27315)):
-        assert "another program listens on port 27315" in sh("machine create n1", fails=True)
+@pytest.mark.parametrize(
+    ("port", "command", "message"),
+    [
+        (27315, "machine create n1", "another program listens on port 27315"),
+        (53, "machine create n1", "a name or DHCP server of this computer listens on all addresses"),
+        (8443, "lab class up tutorial-3-nodes", "listens on port 8443 of localhost; choose another one with --port"),
+    ],
+)
+def test_a_taken_port_is_named(port: int, command: str, message: str) -> None:
+    with socket.create_server(("0.0.0.0", port)):
+        assert message in sh(command, fails=True)
     assert remains() == ""
 
 

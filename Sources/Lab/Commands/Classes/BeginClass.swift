@@ -129,6 +129,9 @@ struct BeginClass: AsyncParsableCommand {
             }
             try await host.connection?.shareRegistrySettings(of: options.root, environment: CommandContext.current.environment)
             let known = plan.hosts.firstIndex { $0.name == name }
+            if known == nil, try await host.status(of: plan.name) == nil, try await host.isTaken(port: plan.port) {
+                throw LabError("another program or class listens on port \(plan.port) of \(name); choose another one with --port")
+            }
             let isLight = if let known { plan.hosts[known].isLight } else { try await isLight(host, topology) }
             let path = try await host.send(URL(filePath: plan.lab))
             if let known {

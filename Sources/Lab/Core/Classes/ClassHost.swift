@@ -64,6 +64,12 @@ public struct ClassHost: Sendable {
             && !name.hasPrefix("localhost.")
     }
 
+    /// Returns true if a program there listens on a TCP port.
+    public func isTaken(port: Int) async throws -> Bool {
+        let listener = "^ *[0-9]+: [0-9A-F]+:\(String(format: "%04X", port)) [0-9A-F:]+ 0A "
+        return try await !run("grep -Ehs '\(listener)' /proc/net/tcp /proc/net/tcp6 || :").isEmpty
+    }
+
     /// Makes a lab file and everything beside it available there.
     ///
     /// - Returns: the path of the lab file there.

@@ -1,4 +1,5 @@
 import Foundation
+import GoFlags
 import MachineCore
 import Synchronization
 
@@ -14,7 +15,9 @@ enum DoctorCommand {
             throw UsageError(message: "Error: Unknown format \"\(format)\". Choose text or json")
         }
         let findings = Mutex<[Finding]>([])
-        await Doctor(machines: session.machines).examine { finding in
+        let light = session.environment["MACHINE_LIGHT", default: ""]
+        await Doctor(machines: session.machines, mayUseLightMachines: light.isEmpty || GoLiteral.bool(light) == true).examine {
+            finding in
             findings.withLock { $0.append(finding) }
             if format == "text" { show(finding) }
         }

@@ -5,8 +5,13 @@ import Processes
 /// Checks everything that machines need on this host, and suggests remedies.
 public struct Doctor: Sendable {
     let machines: Machines
+    /// False if the user forbids light machines, also for a trial.
+    let mayUseLightMachines: Bool
 
-    public init(machines: Machines) { self.machines = machines }
+    public init(machines: Machines, mayUseLightMachines: Bool = true) {
+        self.machines = machines
+        self.mayUseLightMachines = mayUseLightMachines
+    }
 
     /// Runs all checks, in the order of their dependencies.
     ///
@@ -17,7 +22,6 @@ public struct Doctor: Sendable {
         store().forEach(report)
         let images = images()
         images.forEach(report)
-        let isStoreUsable = FileManager.default.isWritableFile(atPath: machines.store.root.path)
         let diagnosis = RegistryDiagnosis(machines: machines)
         // A check that copies the guest image or starts a machine takes minutes on a slow computer.
         let checks: [Check] = [
@@ -27,7 +31,7 @@ public struct Doctor: Sendable {
             Check("disks", seconds: 30) { await pool() },
             Check("KVM", seconds: 300) { [await acceleration()] },
             Check("forks", seconds: 60) { [await forks()] },
-            Check("containers", seconds: 420) { isStoreUsable ? await MachineTrial(machines).run() : [] },
+            Check("containers", seconds: 420) { await containers() },
             Check("registry", seconds: 180) { await diagnosis.registry() },
             Check("images", seconds: 60) { [await diagnosis.upstream()] },
         ]
@@ -288,6 +292,13 @@ public struct Doctor: Sendable {
                 ? Finding(.good, "KVM", "runs a kernel")
                 : Finding(.warning, "KVM", "\(verdict.reason): machines are emulated, which is slow")
         } catch { return Finding(.warning, "KVM", "cannot be checked yet: \(error)") }
+    }
+
+    private func containers() async -> [Finding] {
+        guard mayUseLightMachines else {
+            return [Finding(.good, "containers", "are not tried, because MACHINE_LIGHT forbids them")]
+        }
+        return await MachineTrial(machines).run()
     }
 
     private func forks() async -> Finding {

@@ -54,7 +54,7 @@ struct LabNetwork: Sendable {
             try network.setAutostart(true)
         } catch {
             try? network.undefine()
-            guard let route = blockingRoute(to: subnet) else { throw error }
+            guard let route = blockingRoute(to: subnet) else { throw explaining(error) }
             throw MachineError.failed(
                 "the machines' network cannot have the subnet \(subnet.networkText), because this computer reaches it through "
                     + "\(route.interface), perhaps a VPN: choose another subnet (--libvirt-cidr; in a lab file: network), or none to get a free one"
@@ -69,7 +69,16 @@ struct LabNetwork: Sendable {
     }
 
     private func start() throws {
-        do { try network.start() } catch { throw obstacle.map(MachineError.failed) ?? error }
+        do { try network.start() } catch { throw obstacle.map(MachineError.failed) ?? Self.explaining(error) }
+    }
+
+    /// Explains the error of a dnsmasq whose ports are taken, and returns others as they are.
+    private static func explaining(_ error: any Error) -> any Error {
+        guard "\(error)".contains("Address already in use") else { return error }
+        return MachineError.failed(
+            "the machines' network cannot start, because a name or DHCP server of this computer listens on all addresses. "
+                + "\"sudo ss -lunp 'sport = :53 or sport = :67'\" names it: let it listen only on its own (for dnsmasq: bind-interfaces)"
+        )
     }
 
     /// The reason why the network cannot start; nil if none is known.

@@ -252,11 +252,14 @@ bench-leaks: sudo setup-tests images ## measure what remains after 10,000 tasks
 simulate: setup ## run the simulations: SEEDS=5000 runs many, SEED=17 repeats one
 	SWARMLAB_SEEDS=$(SEEDS) SWARMLAB_SEED=$(SEED) nice swift test $(SWIFT_FLAGS) --filter 'SimulationTests'
 
+# swift format opens all files at once, and logins allow 1024 until a program asks for more.
+MANY_FILES = ulimit -Sn "$$(ulimit -Hn)";
+
 format: ## format the sources
-	swift format --in-place --recursive --parallel Package.swift Sources Tests Benchmarks
+	$(MANY_FILES) swift format --in-place --recursive --parallel Package.swift Sources Tests Benchmarks
 
 lint: setup-tests ## check formatting, scripts and the language of comments
-	swift format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
+	$(MANY_FILES) swift format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
 	scripts/lint-imports
 	scripts/lint-language
 	scripts/lint-scripts

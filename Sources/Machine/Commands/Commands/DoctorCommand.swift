@@ -21,6 +21,7 @@ enum DoctorCommand {
             findings.withLock { $0.append(finding) }
             if format == "text" { show(finding) }
         }
+        try Task.checkCancellation()
         let all = findings.withLock { $0 }
         let failures = all.count { $0.verdict == .bad }
         if format == "json" {

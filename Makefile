@@ -104,8 +104,8 @@ test-build: sudo test-compile page
 	@install -D -C $(TESTED)/swarm images/containers/swarm/root/bin/swarm
 	bin/machine image build
 
-# These suites start other processes or need a CPU for themselves. Kernel tests create their own network namespaces.
-COMPONENTS = 'Tests\.Etcd|SimulationTests|KernelTests|ClusterNodeTests'
+# These suites start other processes, need root, or need a CPU for themselves. Kernel tests create their own network namespaces.
+COMPONENTS = 'Tests\.Etcd|SimulationTests|KernelTests|ClusterNodeTests|HostShellTests|SecretFileTests|WorkerTests.*removed.tasks'
 
 test-unit: test-compile ## test logic, codecs and golden files
 	scripts/test-tiers-test

@@ -11,7 +11,7 @@ public struct Requirement: TestTrait, SuiteTrait {
     public func prepare(for test: Test) async throws { try #require(isMet, advice) }
 
     /// Root privileges, to create network namespaces.
-    static let root = Requirement(isMet: geteuid() == 0, advice: "needs root: run make test-unit as root")
+    static let root = Requirement(isMet: geteuid() == 0, advice: "needs root: run make test-component")
     /// A test environment with libvirt.
     static let libvirt = Requirement(
         isMet: isSet("SWARMLAB_BED"), advice: "needs libvirt in a test environment: run make test-bed")

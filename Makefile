@@ -119,7 +119,7 @@ LONG = 'Bed(Checkpoint|Fork|Template)Tests|BedMachineTests.*survives|BedSwarmdTe
 
 test-bed: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-bed: test-build ## test libvirt and machine with light and virtual machines
-	$(AS_ROOT) scripts/testbed-test
+	$(AS_ROOT) setsid --wait scripts/testbed-test
 	$(AS_ROOT) scripts/testbed $(RUN_TESTS) --filter 'LibvirtTests\.Bed'
 	$(AS_ROOT) scripts/in-testbed $(RUN_TESTS) --filter 'MachineCoreTests\.Bed' --skip $(LONG)
 

@@ -8,7 +8,9 @@ from commands import dropping, on, sh
 
 
 def remains() -> str:
-    return sh("machine ls -q; virsh -q -c lxc:///system list --all; virsh -q net-list --all; pgrep -af 'registry [s]erve' || :")
+    # In a terminal, virsh would start polkit's agent, which complains.
+    virsh = "setsid --wait virsh -q"
+    return sh(f"machine ls -q; {virsh} -c lxc:///system list --all; {virsh} net-list --all; pgrep -af 'registry [s]erve' || :")
 
 
 def test_port_5000_stays_free() -> None:

@@ -21,6 +21,30 @@ import Testing
         }
     }
 
+    /// The leader changes a service as soon as it is updated, often before the updating manager has its connection back.
+    @Test func `a commit whose response was lost is recognized, also after later changes`() async throws {
+        try await TestCluster.with(1) { cluster in
+            let store = await cluster.members[0].store
+            func repeated(_ transaction: Transaction) async throws -> UInt64 {
+                try await store.commit(transaction, until: .now + .seconds(30), doubt: .timedOut)
+            }
+            func change(to value: String, if condition: Transaction.Condition) -> Transaction {
+                Transaction(conditions: [condition], operations: [.put(key: "a", value: Data(value.utf8))])
+            }
+            let creation = change(to: "created", if: .absent(key: "a"))
+            let created = try await store.commit(creation)
+            let update = change(to: "updated", if: .modRevision(key: "a", is: created))
+            let updated = try await store.commit(update)
+            #expect(try await repeated(update) == updated)
+            for value in ["later", "rival"] { try await store.put("a", value) }
+            #expect(try await repeated(creation) == created)
+            #expect(try await repeated(update) == updated)
+            await #expect(throws: StoreConflict.self) { try await repeated(change(to: "rival", if: update.conditions[0])) }
+            try await store.commit(Transaction(operations: [.delete(key: "a")]))
+            await #expect(throws: StoreError.timedOut) { try await repeated(update) }
+        }
+    }
+
     /// etcd sends a ping with nearly every request, and SwiftNIO treats more than 200 pings as an attack.
     @Test func `a busy connection stays open`() async throws {
         try await TestCluster.with(1) { cluster in

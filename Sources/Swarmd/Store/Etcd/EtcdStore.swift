@@ -47,44 +47,65 @@ public struct EtcdStore: Store {
     public func commit(_ transaction: Transaction, within limit: Duration) async throws -> UInt64 {
         try transaction.validate()
         if let deletion = EtcdDeleteRangeRequest(transaction) { return try await delete(deletion, within: limit) }
-        let end = ContinuousClock.now + limit
-        // The expected values by condition index, once the outcome of an attempt is in doubt.
-        var expected: [Int: Data] = [:]
+        return try await commit(transaction, until: .now + limit, doubt: nil)
+    }
+
+    /// - Parameter doubt: the error of an earlier attempt that may have been applied.
+    func commit(_ transaction: Transaction, until end: ContinuousClock.Instant, doubt: StoreError?) async throws -> UInt64 {
+        var doubt = doubt
         while true {
-            let request = EtcdTxnRequest(transaction, readsValues: !expected.isEmpty)
+            let request = EtcdTxnRequest(transaction, readsValues: doubt != nil)
+            let response: EtcdTxnResponse
             do {
-                let response = try await connection.withRetries(
-                    within: end - .now, leaderTimeout: leaderTimeout, idempotent: false
-                ) { rest in
+                response = try await connection.withRetries(within: end - .now, leaderTimeout: leaderTimeout, idempotent: false) {
+                    rest in
                     try await connection.call(within: rest) { options in
                         try await connection.keys.txn(request, metadata: Self.needsLeader, options: options)
                     }
                 }
-                if response.succeeded { return UInt64(response.header.revision) }
-                let found = response.responses.map(\.responseRange.kvs.first)
-                if let revision = Self.revision(of: transaction, putting: expected, in: found) { return revision }
-                throw Self.conflict(of: transaction, with: found)
-            } catch let error as StoreError where error.leavesDoubt && ContinuousClock.now < end {
-                expected = transaction.guardedPuts
-                if expected.isEmpty { throw error }
+            } catch let error as StoreError where error.leavesDoubt && .now < end && !transaction.guardedPuts.isEmpty {
+                doubt = error
                 try await Task.sleep(for: .milliseconds(10))
+                continue
             }
+            if response.succeeded { return UInt64(response.header.revision) }
+            let found = response.responses.map(\.responseRange.kvs.first)
+            if let doubt, let revision = try await revision(of: transaction, found: found, until: end, doubt: doubt) {
+                return revision
+            }
+            throw Self.conflict(of: transaction, with: found)
         }
     }
 
-    /// Returns the revision at which an earlier attempt applied the transaction, or nil if it did not or that cannot be
-    /// determined.
+    /// Returns the revision at which an earlier attempt applied the transaction; nil if none did. Others may have changed its keys
+    /// again since, so this follows each key back to the first change after the state that its condition requires.
     ///
-    /// - Parameters:
-    ///   - puts: The transaction's `guardedPuts`.
-    ///   - found: The current entries under the keys of its conditions.
-    private static func revision(of transaction: Transaction, putting puts: [Int: Data], in found: [EtcdKeyValue?]) -> UInt64? {
-        let revisions = puts.map { index, value -> UInt64? in
-            guard let entry = found[index], entry.value == value else { return nil }
-            let revision = UInt64(entry.modRevision)
-            return transaction.conditions[index].holds(at: revision) ? nil : revision
+    /// - Parameter found: the current entries under the keys of the conditions.
+    /// - Throws: `doubt` if the history does not tell, because a key was deleted or etcd has discarded its changes.
+    private func revision(
+        of transaction: Transaction, found: [EtcdKeyValue?], until end: ContinuousClock.Instant, doubt: StoreError
+    ) async throws -> UInt64? {
+        var revisions: Set<UInt64> = []
+        var hasGap = false
+        for (index, value) in transaction.guardedPuts {
+            var entry = found[index]
+            var firstChange: EtcdKeyValue?
+            var isRequiredState: Bool { transaction.conditions[index].holds(at: entry.map { UInt64($0.modRevision) }) }
+            while let later = entry, !isRequiredState {
+                firstChange = later
+                var request = EtcdRangeRequest()
+                (request.key, request.revision) = (later.key, later.modRevision - 1)
+                do { entry = try await range(request, within: end - .now).kvs.first } catch is StoreError { throw doubt }
+            }
+            guard isRequiredState else {
+                hasGap = true
+                continue
+            }
+            guard let firstChange, firstChange.value == value else { return nil }
+            revisions.insert(UInt64(firstChange.modRevision))
         }
-        return Set(revisions).count == 1 ? revisions[0] : nil
+        if revisions.isEmpty, hasGap { throw doubt }
+        return revisions.count == 1 ? revisions.first : nil
     }
 
     /// A single deletion is sent as a request of its own: when its quota is exceeded, etcd 3.4 refuses all transactions, even those

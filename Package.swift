@@ -77,7 +77,7 @@ let package = Package(
         .target(
             name: "MachineCore",
             dependencies: [
-                "Libvirt", "DockerAPI", "DockerAPIClient", "IPAddresses", "Processes", "GoTemplate",
+                "Libvirt", "DockerAPI", "DockerAPIClient", "IPAddresses", "Processes", "GoFlags", "GoTemplate",
                 .product(name: "X509", package: "swift-certificates"),
                 .product(name: "Crypto", package: "swift-crypto"),
                 .product(name: "CryptoExtras", package: "swift-crypto"), .product(name: "NIOHTTP1", package: "swift-nio"),
@@ -95,7 +95,7 @@ let package = Package(
         .target(
             name: "LabCommands",
             dependencies: [
-                "LabCore", "LabPage", "MachineCore", "GoFlags", "Processes", "SwarmlabVersion",
+                "LabCore", "LabPage", "MachineCore", "Processes", "SwarmlabVersion",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ],
             path: "Sources/Lab/Commands", swiftSettings: settings),

@@ -1,5 +1,6 @@
 """Labs and a class on two other computers, as their user runs them on a laptop without libvirt."""
 
+import os
 import re
 import subprocess
 import threading
@@ -99,6 +100,8 @@ def test_a_class_gets_the_trainers_address_and_registry(tmp_path: Path, monkeypa
     assert "127.0.0.1:1" in on_host("big1", "cat $MACHINE_STORAGE_PATH/registry.json")
     assert "does not answer" not in lab(*begin, "--address", "10.78.0.11", folder=tmp_path)
     assert "https://10.78.0.11:8443" in (tmp_path / "x-keys.html").read_text()
+    (stored,) = Path(os.environ["MACHINE_STORAGE_PATH"]).glob("**/x*.html")
+    assert stored.read_text() == (tmp_path / "x-keys.html").read_text()
     lab("class", "down")
 
     on_host("big1", f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=x -addext {NAMES} -keyout {tmp_path}/key -out {tmp_path}/pem")

@@ -48,3 +48,8 @@ def test_a_firewall_is_named_with_a_fix_that_works(port: int, target: str, tmp_p
         assert "ok   firewall" in findings and 'ok   containers: "create --light" works' in findings
         sh(fix.replace("-I INPUT", "-D INPUT"))
     assert remains() == ""
+
+
+def test_doctor_says_what_it_has_not_tried() -> None:
+    findings = sh("MACHINE_LIGHT=0 machine doctor")
+    assert "ok   containers: are not tried" in findings and "ok   firewall: is not tried" in findings

@@ -3,8 +3,6 @@ import Foundation
 import LabCore
 import MachineCore
 
-import enum GoFlags.GoLiteral
-
 /// Options of `up` and `run` for bringing a lab up.
 struct UpOptions: ParsableArguments {
     @Option(
@@ -34,12 +32,7 @@ struct UpOptions: ParsableArguments {
     }
 
     /// Also reads `docker-machine`'s variable, so that one setting applies to both programs.
-    var isLight: Bool { light || Self.chosenLight(in: ProcessInfo.processInfo.environment) == true }
-
-    /// Returns nil if the user leaves the choice to `lab`. Every value that is not true forbids light machines.
-    static func chosenLight(in environment: [String: String]) -> Bool? {
-        environment["MACHINE_LIGHT"].flatMap { $0.isEmpty ? nil : GoLiteral.bool($0) ?? false }
-    }
+    var isLight: Bool { light || LightMachines.areWanted(in: ProcessInfo.processInfo.environment) == true }
 
     var lab: LabUp.Options {
         .init(parallel: parallel, keepsOnFailure: keepOnFailure, timeout: swarmTimeout?.duration ?? .seconds(600))

@@ -103,7 +103,7 @@ extension Machines {
         return TemplateBuilder(
             host: host, store: store, timeout: request.timeout,
             engine: EngineConfiguration(
-                provider: request.driverName, options: EngineOptions(), mirror: registry.url(for: request.imageOrder)))
+                provider: request.driverName, options: EngineOptions(), mirror: registry.url(port: request.imageOrder.port)))
     }
 
     /// Removes a template.

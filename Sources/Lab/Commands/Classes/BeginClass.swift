@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import MachineCore
 
 struct BeginClass: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -156,7 +157,7 @@ struct BeginClass: AsyncParsableCommand {
 
     /// Decides without `--light`. Light machines give students the host, so the trainer learns that first, and in a terminal agrees.
     static func chooseLight(on host: String, isAdvised: () async throws -> Bool) async rethrows -> Bool {
-        if let chosen = UpOptions.chosenLight(in: CommandContext.current.environment) { return chosen }
+        if let chosen = LightMachines.areWanted(in: CommandContext.current.environment) { return chosen }
         guard try await isAdvised() else { return false }
         Terminal.print(
             "\(host) would have to emulate virtual machines, which is ten times slower than light machines. "

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import MachineCore
 
 struct Learn: LabVerb {
     static let configuration = CommandConfiguration(
@@ -92,7 +93,7 @@ struct Learn: LabVerb {
 
     /// Emulated machines would keep a learner waiting.
     private func isLight(_ topology: Topology, note: (String) -> Void) async throws -> Bool {
-        let isChosen = UpOptions.chosenLight(in: ProcessInfo.processInfo.environment) != nil
+        let isChosen = LightMachines.areWanted(in: ProcessInfo.processInfo.environment) != nil
         guard !up.isLight, !isChosen, try options.store.load(topology.name) == nil, !topology.needsVirtualMachines else {
             return up.isLight
         }

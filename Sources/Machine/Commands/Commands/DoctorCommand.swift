@@ -15,9 +15,8 @@ enum DoctorCommand {
             throw UsageError(message: "Error: Unknown format \"\(format)\". Choose text or json")
         }
         let findings = Mutex<[Finding]>([])
-        let light = session.environment["MACHINE_LIGHT", default: ""]
-        await Doctor(machines: session.machines, mayUseLightMachines: light.isEmpty || GoLiteral.bool(light) == true).examine {
-            finding in
+        let mayUseLightMachines = LightMachines.areWanted(in: session.environment) ?? true
+        await Doctor(machines: session.machines, mayUseLightMachines: mayUseLightMachines).examine { finding in
             findings.withLock { $0.append(finding) }
             if format == "text" { show(finding) }
         }

@@ -138,8 +138,7 @@ public struct Doctor: Sendable {
     ]
 
     private func tools() -> [Finding] {
-        // The package swarmlab-images leaves nothing to build.
-        let builders = ImageRecipe.packagedImages == nil ? Self.builders.filter { $0.name != "newuidmap" || geteuid() != 0 } : []
+        let builders = Self.builders.filter { $0.name != "newuidmap" || geteuid() != 0 }
         return (Self.tools + builders).map { tool in
             if let path = Program.companion(tool.name)?.path ?? Command.path(of: tool.name) {
                 // Programs from snap cannot read hidden folders.
@@ -149,6 +148,9 @@ public struct Doctor: Sendable {
                 return Finding(
                     .warning, tool.name, "comes from snap and cannot read the certificates in \(machines.store.root.path)",
                     remedy: "export MACHINE_STORAGE_PATH=$HOME/machines")
+            }
+            if ImageRecipe.packagedImages != nil, builders.contains(where: { $0.name == tool.name }) {
+                return Finding(.good, tool.name, "is not needed with the package of images")
             }
             return Finding(
                 tool.isRequired ? .bad : .warning, tool.name, "is missing; it is needed to \(tool.purpose)",
@@ -295,10 +297,15 @@ public struct Doctor: Sendable {
     }
 
     private func containers() async -> [Finding] {
-        guard mayUseLightMachines else {
-            return [Finding(.good, "containers", "are not tried, because MACHINE_LIGHT forbids them")]
+        let findings =
+            mayUseLightMachines
+            ? await MachineTrial(machines).run()
+            : [Finding(.good, "containers", "are not tried, because MACHINE_LIGHT forbids them")]
+        // Machines of another computer have its firewall.
+        guard !findings.contains(where: { $0.subject == "firewall" }), TemplateBuilder.isPossible(uri: machines.libvirtURI) else {
+            return findings
         }
-        return await MachineTrial(machines).run()
+        return findings + [Finding(.good, "firewall", "is not tried without a light machine; each new machine tries it")]
     }
 
     private func forks() async -> Finding {

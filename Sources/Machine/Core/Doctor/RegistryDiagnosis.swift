@@ -35,7 +35,7 @@ struct RegistryDiagnosis: Sendable {
             ]
         }
         if let obstacle = try? await NetworkProbe(machine: first).obstacle() { return [obstacle] }
-        return [Finding(.good, "registry", "serves at http://\(gateway):\(port), also for \"\(first.name)\"")]
+        return [Finding(.good, "registry", "serves at \(registry.url(port: port)), also for \"\(first.name)\"")]
             + (await engines(running))
     }
 

@@ -125,7 +125,7 @@ struct Provisioner: Sendable {
         try await ensureRegistry()
         return EngineConfiguration(
             provider: machine.configuration.driverName, options: options.engine,
-            mirror: gateway.map { "http://\($0):\(configuration.registryPort)" },
+            mirror: gateway.map { ImageRegistry(store: machine.store, address: $0).url(port: configuration.registryPort) },
             network: configuration.hostOnlyCIDR.flatMap { try? IPv4Subnet($0) }, port: machine.enginePort)
     }
 

@@ -20,9 +20,9 @@ public struct ImageRegistry: Sendable {
     private var configurationFile: URL { folder.appending(path: "config.yml") }
     private var pidFile: URL { folder.appending(path: "registry.pid") }
     public var logFile: URL { folder.appending(path: "registry.log") }
-    public var url: String { url(for: .publicFirst) }
+    public var url: String { url(port: ImageOrder.publicFirst.port) }
 
-    func url(for order: ImageOrder) -> String { "http://\(address):\(order.port)" }
+    func url(port: Int) -> String { "http://\(address):\(port)" }
 
     /// The line that the server prints when its ports are open.
     public static let greeting = "Serving container images"
@@ -71,7 +71,7 @@ public struct ImageRegistry: Sendable {
     /// Returns true if the program on a port is a registry of Swarmlab.
     func isOurs(port: Int) async -> Bool {
         guard await TCPProbe.connects(host: address, port: port, timeout: .seconds(2)) else { return false }
-        let words = ["--disable", "--silent", "--head", "--noproxy", "*", "--max-time", "5", "http://\(address):\(port)/v2/"]
+        let words = ["--disable", "--silent", "--head", "--noproxy", "*", "--max-time", "5", "\(url(port: port))/v2/"]
         return (try? await Command("curl", words).output())?.contains("Server: \(RegistryResponse.serverName)") ?? false
     }
 
@@ -109,19 +109,18 @@ public struct ImageRegistry: Sendable {
     /// Adds the newest stand-ins to the registry's files, and describes the server for them.
     private func configuration(program: URL) throws -> RegistryServer.Configuration {
         let cache = ImageCache(store: store)
+        let sets = try cache.entries().filter { $0.kind == .containers }
         if let newest = try cache.containerImages() {
-            try cache.servedImages.add(
-                newest,
-                after: cache.entries().filter { $0.kind == .containers && $0.folder.path != newest.path }.map(\.folder).reversed()
-            )
+            try cache.servedImages.add(newest, after: sets.map(\.folder).filter { $0.path != newest.path }.reversed())
         }
+        let standIns = sets.flatMap(\.contents).compactMap { $0.split(separator: " ").last.flatMap { ContentDigest($0) } }
         let hasFormerMachines = store.names().compactMap { try? store.load($0).driver }.contains {
             $0.domainUUID != nil && $0.imageOrder == nil && ($0.hostOnlyCIDR?.hasPrefix("\(address)/") ?? true)
         }
         let file = program.resolvingSymlinksInPath()
         return RegistryServer.Configuration(
             address: address, store: store.root.path, cache: store.cache.path,
-            standInDigests: try cache.standInDigests().map(\.description).sorted(), servesFormerPort: hasFormerMachines,
+            standInDigests: Set(standIns.map(\.description)).sorted(), servesFormerPort: hasFormerMachines,
             program: "\(file.path) \(file.modificationDate?.timeIntervalSince1970 ?? 0)")
     }
 }

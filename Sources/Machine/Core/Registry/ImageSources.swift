@@ -62,12 +62,6 @@ extension ImageCache {
     /// The images of `lab load`.
     var loadedImages: RegistryStorage { RegistryStorage(folder: store.cache.appending(path: "loaded")) }
 
-    /// The stand-ins of all releases on this computer.
-    func standInDigests() throws -> Set<ContentDigest> {
-        let lines = try entries().filter { $0.kind == .containers }.flatMap(\.contents)
-        return Set(lines.compactMap { $0.split(separator: " ").last.flatMap { ContentDigest($0) } })
-    }
-
     /// The names of the present stand-ins, without tags.
     func standInNames() throws -> [String] {
         guard let list = try containerImages()?.appending(path: "images.txt"),

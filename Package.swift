@@ -8,6 +8,9 @@ let settings: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
+/// The shell programs of a target. They become constants of its `PackageResources`, so that each program remains one file.
+let scripts: [Resource] = [.embedInCode("Scripts")]
+
 let nio: [Target.Dependency] = [
     .product(name: "NIOCore", package: "swift-nio"),
     .product(name: "NIOPosix", package: "swift-nio"),
@@ -82,7 +85,7 @@ let package = Package(
                 .product(name: "Crypto", package: "swift-crypto"),
                 .product(name: "CryptoExtras", package: "swift-crypto"), .product(name: "NIOHTTP1", package: "swift-nio"),
             ] + nio,
-            path: "Sources/Machine/Core", swiftSettings: settings),
+            path: "Sources/Machine/Core", resources: scripts, swiftSettings: settings),
         .target(name: "Libvirt", dependencies: ["CLibvirt"], path: "Sources/Machine/Libvirt", swiftSettings: settings),
         // libvirt's functions. The library is loaded when the first one is called.
         .target(name: "CLibvirt", path: "Sources/Machine/CLibvirt", cSettings: [.treatAllWarnings(as: .error)]),

@@ -1,6 +1,7 @@
 import DockerAPIClient
 import Foundation
 import Libvirt
+import Processes
 
 /// The machines of one store. Creates machines and finds them by name.
 public struct Machines: Sendable {
@@ -157,37 +158,15 @@ extension Machine {
         try await updateSwarmd(log: log)
         log("Upgrading docker...")
         let shell = try await driver.shell()
-        try await shell.check(Self.upgradeScript, doing: "upgrading docker in \"\(name)\"", timeout: .seconds(1800))
+        try await shell.check(
+            ShellScript(PackageResources.upgrade_sh).text(with: []), doing: "upgrading docker in \"\(name)\"",
+            timeout: .seconds(1800))
         log("Restarting docker...")
         // systemd refuses a unit that was started several times within a minute.
         try await shell.check(
             "systemctl reset-failed docker; systemctl restart docker", doing: "restarting docker in \"\(name)\"")
         try await Provisioner(machine: self, log: log).waitForEngine()
     }
-
-    private static let upgradeScript = #"""
-        set -eu
-        export DEBIAN_FRONTEND=noninteractive
-        if [ ! -d /usr/lib/swarmlab ]; then
-            # An existing host has Debian's packages or Docker's own. Its owner upgrades the others.
-            apt-get -q update
-            apt-get -q install -y --only-upgrade $(dpkg-query -W -f '${db:Status-Status} ${Package}\n' docker.io docker-cli containerd runc \
-                docker-ce docker-ce-cli containerd.io 2>/dev/null | sed -n 's/^installed //p')
-            exit
-        fi
-        # Images of former releases lack the source of Debian's security updates.
-        added=/etc/apt/sources.list.d/security.list
-        if ! grep -qs -e -security /etc/apt/sources.list $added; then
-            sed -n 's|^\(deb .*/debian\)/* \([a-z]*\) main$|\1-security \2-security main|p' /etc/apt/sources.list >$added
-        fi
-        # A mirror of one's own may lack them.
-        apt-get -q update || { rm -f $added; apt-get -q update; }
-        # The host boots its own kernel.
-        apt-mark hold $(dpkg-query -W -f '${Package}\n' 'linux-image-*') >/dev/null
-        apt-get -q -y -o Dpkg::Options::=--force-confold upgrade
-        # Images of former releases keep packages from restarting their services. Containers survive this.
-        systemctl restart containerd
-        """#
 }
 
 extension Machines {

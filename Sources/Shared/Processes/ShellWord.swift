@@ -13,4 +13,7 @@ public enum ShellWord {
         if safe && !word.isEmpty { return word }
         return "'" + word.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "'\\''") + "'"
     }
+
+    /// Quotes each word, and joins them with spaces.
+    public static func quote(all words: [String]) -> String { words.map(quote).joined(separator: " ") }
 }

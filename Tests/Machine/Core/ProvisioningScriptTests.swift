@@ -13,6 +13,14 @@ import Testing
             engine: EngineConfiguration(provider: "virtualbox", options: options, mirror: "http://192.168.99.1:5000"))
     }
 
+    /// Returns the script's functions, and its call of one.
+    private func call(of function: String, in script: ProvisioningScript) throws -> String {
+        let text = try script.text()
+        return ProvisioningScript.program([
+            String(try #require(text.split(separator: "\n").last { $0.hasPrefix("\(function) ") }))
+        ])
+    }
+
     @Test func `the script is valid shell syntax`() async throws {
         var options = EngineOptions()
         options.arbitraryFlags = ["mtu=1400"]
@@ -40,11 +48,11 @@ import Testing
         let folder = try TemporaryFolder()
         var script = script()
         (script.hostname, script.address) = ("n1.example", address)
-        let lines = try script.text().split(separator: "\n").filter { $0.contains("/etc/hosts") }
+        let call = try call(of: "set_hosts_line", in: script)
         var shell = Command("sh", ["-es"])
         shell.directory = folder.url
         shell.input = Data(
-            "echo '127.0.0.1 localhost\n\(before)' >hosts\n\(lines.joined(separator: "\n"))\n".replacing(
+            "echo '127.0.0.1 localhost\n\(before)' >hosts\n\(call)".replacing(
                 "/etc/hosts", with: "hosts"
             ).utf8)
         let result = try await shell.run()
@@ -57,16 +65,13 @@ import Testing
         let folder = try TemporaryFolder()
         var options = EngineOptions()
         options.arbitraryFlags = ["no-such-option=1"]
-        let text = try script(options).text()
-        let check = try #require(text.range(of: "--validate")).lowerBound
-        let start = try #require(text.range(of: "printf %s", options: .backwards, range: text.startIndex..<check)).lowerBound
-        let end = try #require(text.range(of: "\nrm /run/machine-daemon.json\n")).upperBound
+        let call = try call(of: "check_options", in: script(options))
         var shell = Command("sh", ["-es"])
         shell.directory = folder.url
         shell.input = Data(
             """
             dockerd() { echo "unknown flag: $4" >&2; return 1; }
-            \(text[start..<end].replacing("/run/machine-daemon.json", with: "checked.json"))
+            \(call.replacing("/run/machine-daemon.json", with: "checked.json"))
             touch continued
             """.utf8)
         let result = try await shell.run()
@@ -77,14 +82,12 @@ import Testing
 
     /// Runs the part of the script that starts the engine, on a host where it is neither active nor stopped.
     @Test func `an engine that is starting or has failed gets its new options`() async throws {
-        let text = try script().text()
-        let start = try #require(text.range(of: "if [ -n \"$changed\" ]; then\n    systemctl daemon-reload")).lowerBound
+        let call = ProvisioningScript.program(["changed=1", "start_engine docker.service docker.socket"])
         var shell = Command("sh", ["-es"])
         shell.input = Data(
             """
-            changed=1 units='docker.service docker.socket'
             systemctl() { case $1 in is-*) return 3 ;; esac; echo "$1" >&2; }
-            \(text[start...].replacing("2>/dev/null", with: ""))
+            \(call.replacing("2>/dev/null", with: ""))
             """.utf8)
         let result = try await shell.run()
         #expect(
@@ -105,15 +108,11 @@ import Testing
     /// Runs the script's `put` function: twice with the same content, once with a different one.
     @Test func `rewriting the same file does not count as a change`() async throws {
         let folder = try TemporaryFolder()
-        let text = try script().text()
-        let function = try #require(text.range(of: "put() {")).lowerBound
-        let end = try #require(text.range(of: "\n}\n")).upperBound
         var shell = Command("sh", ["-es"])
         shell.directory = folder.url
         shell.input = Data(
             """
-            changed=
-            \(text[function..<end])
+            \(ProvisioningScript.program([]))
             put 600 file YQ==; echo "first:$changed"; changed=
             put 600 file YQ==; echo "same:$changed"; changed=
             put 600 file Yg==; echo "other:$changed"
@@ -127,16 +126,14 @@ import Testing
         let folder = try TemporaryFolder()
         var options = EngineOptions()
         options.installURL = "'; touch escaped; echo $(touch escaped) `touch escaped` '\""
-        let text = try script(options).text()
-        let start = try #require(text.range(of: "if ! command -v dockerd")).lowerBound
-        let end = try #require(text.range(of: "\nfi\n", range: start..<text.endIndex)).upperBound
+        let call = try call(of: "install_engine", in: script(options))
         var shell = Command("sh", ["-es"])
         shell.directory = folder.url
         shell.input = Data(
             """
             command() { return 1; }
             curl() { printf %s "$2" > url; }
-            \(text[start..<end])
+            \(call)
             """.utf8)
         let result = try await shell.run()
         #expect(result.succeeded, "\(result.errorText)")

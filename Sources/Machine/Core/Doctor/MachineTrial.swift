@@ -1,4 +1,5 @@
 import Foundation
+import Processes
 
 /// Tries what users do first: creates a light machine in an instance of its own, runs a container, and uses the network.
 struct MachineTrial: Sendable {
@@ -35,18 +36,13 @@ struct MachineTrial: Sendable {
             findings.append(obstacle ?? Finding(.good, "firewall", "does not affect machines"))
             let kernel = HostKernel.current(for: .engine, machines: 1)
             findings += [kernel.moduleFinding, kernel.limitFinding].compactMap(\.self)
-            try await machine.driver.shell().check(Self.container, doing: "running a container")
+            try await machine.driver.shell().check(
+                ShellScript(PackageResources.try_container_sh).text, doing: "running a container")
             return [Finding(.good, "containers", "\"create --light\" works")] + findings
         } catch {
             return [Finding(.warning, "containers", "\"create --light\" does not work: \(error)")] + findings
         }
     }
-
-    /// Runs a container with a memory limit. Its image needs no network.
-    private static let container = """
-        tar -ch /bin/true $(ldd /bin/true | grep -o '/[^ ]*') 2>/dev/null | docker import - trial >/dev/null &&
-            docker run --rm --memory 64m trial /bin/true
-        """
 
     private func create(_ name: String) async throws -> Machine {
         var request = CreateRequest(name: name)

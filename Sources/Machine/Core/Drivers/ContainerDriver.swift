@@ -103,46 +103,15 @@ struct ContainerDriver: DomainDriver {
         log("Replacing swarmd...")
         let shell = SSHShell(client: client)
         try await shell.write(try Data(contentsOf: program.binary, options: .mappedIfSafe), to: "/usr/lib/swarmd/new")
-        try await shell.check(try Self.replacement(program), doing: "starting the new swarmd in \"\(name)\"")
+        let units = try program.units(in: "new-units").flatMap { [$0.path, Data($0.content.utf8).base64EncodedString()] }
+        try await shell.check(
+            ShellScript(PackageResources.replace_swarmd_sh).text(with: units), doing: "starting the new swarmd in \"\(name)\"")
         var updated = configuration
         updated.swarmdDigest = program.digest
         return updated
     }
 
     // MARK: - Parts
-
-    /// The script that replaces swarmd by the program `new` and its units. If the new one does not start, the old one returns.
-    private static func replacement(_ program: SwarmdDisk) throws -> String {
-        let units = try program.units(in: "new-units").map { unit in
-            let path = ShellWord.quote(unit.path)
-            return "mkdir -p $(dirname \(path)); echo \(Data(unit.content.utf8).base64EncodedString()) | base64 -d >\(path)"
-        }
-        return """
-            set -eu
-            cd /usr/lib/swarmd
-            rm -rf old new-units
-            \(units.joined(separator: "\n"))
-            chmod 755 new
-            restart() {
-                cp -r units/. /run/systemd/system/ && systemctl daemon-reload || return
-                # A version without this unit opens the socket itself.
-                [ -e units/docker-clients.socket ] || systemctl stop docker-clients.socket 2>/dev/null || :
-                systemctl restart swarmd.service
-            }
-            mkdir old
-            mv swarmd units old
-            mv new swarmd
-            mv new-units units
-            if ! restart; then
-                journalctl -u swarmd -n 15 --no-pager -o cat >&2
-                rm -rf swarmd units
-                mv old/* .
-                restart || :
-                exit 1
-            fi
-            rm -rf old
-            """
-    }
 
     /// Creates the machine's files and starts it.
     ///

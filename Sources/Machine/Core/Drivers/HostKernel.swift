@@ -1,4 +1,5 @@
 import Foundation
+import Processes
 
 /// The settings of this computer's kernel that light machines need, and cannot make themselves.
 struct HostKernel: Sendable, Equatable {
@@ -44,9 +45,11 @@ struct HostKernel: Sendable, Equatable {
         let changes =
             before.missingModules.map { "the module \($0)" } + (before.wantedLimit.map { ["\($0) inotify instances"] } ?? [])
         log("Preparing this computer's kernel: \(changes.joined(separator: ", "))...")
-        // The result shows what has failed.
+        let script = ShellScript(PackageResources.prepare_kernel_sh).text
+        // In libvirt's container, only a new /proc can be written. The result shows what has failed.
         try? await HostShell(host: host).run(
-            Self.script, ["\(before.wantedLimit ?? 0)"] + before.missingModules, doing: "preparing the kernel")
+            #"exec unshare --mount-proc sh -c "$@""#, [script, "sh", "\(before.wantedLimit ?? 0)"] + before.missingModules,
+            doing: "preparing the kernel")
         let after = current(for: orchestrator, machines: machines)
         if let finding = after.limitFinding, finding.verdict == .bad { throw MachineError.failed(finding.sentence) }
         if let finding = after.moduleFinding { log(finding.sentence) }
@@ -58,17 +61,6 @@ struct HostKernel: Sendable, Equatable {
         return wantedLimit != nil
             || !missingModules.isEmpty && FileManager.default.fileExists(atPath: "/lib/modules/\(release ?? "")")
     }
-
-    /// Takes the limit, or 0, and the modules. In libvirt's container, only a new /proc can be written.
-    private static let script = """
-        exec unshare --mount-proc sh -c '
-            [ "$0" = 0 ] || echo "$0" >/proc/sys/fs/inotify/max_user_instances
-            for module; do
-                modprobe "$module" && [ "$module" = br_netfilter ] || continue
-                # The module would send the traffic of all bridges of this computer through its firewall, which did not see it before.
-                for setting in /proc/sys/net/bridge/bridge-nf-call-*; do echo 0 >"$setting"; done
-            done' "$@"
-        """
 
     var moduleFinding: Finding? {
         guard !missingModules.isEmpty else { return nil }

@@ -2,6 +2,7 @@ import Crypto
 import DockerAPI
 import Foundation
 import Libvirt
+import Processes
 import Synchronization
 
 /// Runs machines as virtual machines of libvirt and QEMU.
@@ -240,12 +241,9 @@ extension LibvirtDriver {
         return true
     }
 
-    /// The guest's command that changes to another swarmd disk. In the first guest images its name is `inject`.
+    /// The guest's command that changes to another swarmd disk.
     static func switching(to serial: String) -> String {
-        """
-        cd /usr/lib/swarmlab
-        if [ -e switch-swarmd ]; then ./switch-swarmd \(serial); else ./inject \(serial); fi
-        """
+        ShellScript(PackageResources.switch_swarmd_sh).text(with: [serial])
     }
 
     /// Detaches all other swarmd disks and waits until the guest has released them.

@@ -1,4 +1,5 @@
 import Foundation
+import Processes
 
 /// The files that provisioning changes, as they were before. After a failure they are restored, so that an existing host keeps its engine
 /// and its name.
@@ -18,14 +19,7 @@ struct GuestSettings: Sendable, Equatable {
     static let dropInPath = "/etc/systemd/system/docker.service.d/10-machine.conf"
     static let paths = [DaemonFile.path, dropInPath, "/etc/hostname", "/etc/hosts", DaemonFile.copyPath]
 
-    /// Prints each file in base64 on one line.
-    static let script = """
-        for file in \(paths.joined(separator: " ")); do
-            [ ! -f "$file" ] || head -c 262144 "$file" | base64 | tr -d '\\n'
-            echo
-        done
-        [ ! -e /etc/systemd/system/docker-tls.socket ] || echo proxy
-        """
+    static let script = ShellScript(PackageResources.read_settings_sh).text(with: paths)
 
     init() {}
 
@@ -44,16 +38,6 @@ struct GuestSettings: Sendable, Equatable {
         let lines = Self.paths.map { path in
             files[path].map { ProvisioningScript.put(0o644, path, $0) } ?? "if [ -e \(path) ]; then rm \(path); changed=1; fi"
         }
-        return """
-            set -eu
-            \(ProvisioningScript.putFunction)
-            \(lines.joined(separator: "\n"))
-            [ -n "$changed" ] || exit 0
-            [ ! -s /etc/hostname ] || hostname "$(cat /etc/hostname)"
-            systemctl daemon-reload
-            systemctl reset-failed docker.service docker.socket || :
-            systemctl restart docker.service
-
-            """
+        return ProvisioningScript.program(lines + ["restart_if_changed"])
     }
 }

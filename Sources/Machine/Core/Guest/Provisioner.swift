@@ -205,17 +205,7 @@ struct Provisioner: Sendable {
 
     /// Returns the end of the log of an engine that systemd no longer tries to start; nil if it may still start.
     private func engineFailure() async -> String? {
-        // Each start has an invocation ID. The engine's own errors are the lines without a level, or with a high one.
-        let script = """
-            for unit in docker.service swarmd.service; do
-                systemctl is-failed -q $unit || continue
-                id=$(systemctl show -p InvocationID $unit)
-                journalctl --no-pager -o cat "_SYSTEMD_INVOCATION_ID=${id#*=}" \\
-                    | grep -Ev 'level=(debug|info|warning)|unset environment variable|^$' | tail -n 8
-                exit 0
-            done
-            exit 1
-            """
+        let script = ShellScript(PackageResources.engine_failure_sh).text
         guard let shell = try? await machine.driver.shell(), let result = try? await shell.run(script, timeout: .seconds(30)),
             result.succeeded
         else { return nil }

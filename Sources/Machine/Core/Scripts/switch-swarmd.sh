@@ -1,0 +1,4 @@
+# shellcheck shell=sh
+# switch-swarmd SERIAL: changes to another swarmd disk. In the first guest images, the guest's program for that is `inject`.
+cd /usr/lib/swarmlab || exit
+if [ -e switch-swarmd ]; then ./switch-swarmd "$1"; else ./inject "$1"; fi

@@ -25,6 +25,8 @@ let grpc: [Target.Dependency] = [
     .product(name: "GRPCProtobuf", package: "grpc-swift-protobuf"),
     .product(name: "SwiftProtobuf", package: "swift-protobuf"),
 ]
+let crypto: [Target.Dependency] = [.product(name: "Crypto", package: "swift-crypto")]
+let yaml: [Target.Dependency] = [.product(name: "Yams", package: "Yams")]
 let logging: [Target.Dependency] = [.product(name: "Logging", package: "swift-log")]
 let recordedLogs: [Target.Dependency] = [.product(name: "InMemoryLogging", package: "swift-log")]
 
@@ -38,7 +40,7 @@ let foundation = foundationEssentials + ["CoreFoundation", "_FoundationICU", "st
 
 // Four programs and the modules that they share. A target imports only targets of its own program that are listed below it, and shared
 // ones. Only `lab` also uses another program's: it creates machines with `MachineCore`. All imports of a target are among its dependencies:
-// see scripts/lint-imports.
+// see scripts/lint/imports.
 let package = Package(
     name: "swarmlab",
     platforms: [.macOS(.v15)],
@@ -98,25 +100,40 @@ let package = Package(
         .target(
             name: "LabCommands",
             dependencies: [
-                "LabCore", "LabPage", "MachineCore", "Processes", "SwarmlabVersion",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
+                "LabPage", "LabClasses", "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore", "Processes",
+                "SwarmlabVersion", .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ],
             path: "Sources/Lab/Commands", swiftSettings: settings),
-        // The page of a lab, for browsers.
+        // The pages of labs and classes, for browsers.
         .target(
             name: "LabPage",
             dependencies: [
-                "LabCore", "DockerAPI", "Processes", .product(name: "Crypto", package: "swift-crypto"),
-                .product(name: "NIOHTTP1", package: "swift-nio"), .product(name: "NIOWebSocket", package: "swift-nio"),
-            ] + nio + tls,
+                "LabClasses", "LabCore", "LabFile", "DockerAPI", "Processes", .product(name: "NIOHTTP1", package: "swift-nio"),
+                .product(name: "NIOWebSocket", package: "swift-nio"),
+            ] + crypto + nio + tls,
             path: "Sources/Lab/Page", swiftSettings: settings),
+        // A lab for each student, on one or several hosts.
+        .target(
+            name: "LabClasses", dependencies: ["LabCore", "LabHosts", "LabFile", "MachineCore", "Processes"] + crypto,
+            path: "Sources/Lab/Classes", resources: scripts, swiftSettings: settings),
+        // Labs on machines: their life cycle, steps, faults, checkpoints and lessons.
         .target(
             name: "LabCore",
             dependencies: [
-                "MachineCore", "DockerAPI", "DockerAPIClient", "IPAddresses", "Processes",
-                .product(name: "Yams", package: "Yams"), .product(name: "Crypto", package: "swift-crypto"),
-            ] + nio,
-            path: "Sources/Lab/Core", swiftSettings: settings),
+                "LabCompose", "LabFile", "MachineCore", "Libvirt", "DockerAPI", "DockerAPIClient", "IPAddresses", "Processes",
+            ]
+                + crypto + yaml + nio,
+            path: "Sources/Lab/Core", resources: scripts, swiftSettings: settings),
+        // Other computers, through SSH.
+        .target(
+            name: "LabHosts", dependencies: ["LabFile", "MachineCore", "Processes"] + crypto + yaml, path: "Sources/Lab/Hosts",
+            resources: scripts, swiftSettings: settings),
+        // Compose files, converted to stacks.
+        .target(name: "LabCompose", dependencies: ["LabFile"] + yaml, path: "Sources/Lab/Compose", swiftSettings: settings),
+        // The lab file and its meaning: machines, steps, kinds of faults and of expectations. Touches no machine.
+        .target(
+            name: "LabFile", dependencies: ["MachineCore", "Processes"] + yaml, path: "Sources/Lab/File", resources: scripts,
+            swiftSettings: settings),
 
         // MARK: swarmd — the orchestrator in every machine
 
@@ -283,16 +300,28 @@ let package = Package(
             swiftSettings: settings),
 
         .testTarget(
-            name: "LabCommandsTests", dependencies: ["LabFakes", "LabCommands", "LabCore", "Processes"],
-            path: "Tests/Lab/Commands",
+            name: "LabCommandsTests",
+            dependencies: ["LabFakes", "LabCommands", "LabCore", "LabFile", "MachineCore", "Processes"],
+            path: "Tests/Lab/Commands", swiftSettings: settings),
+        .testTarget(
+            name: "LabPageTests", dependencies: ["LabPage", "LabClasses", "LabCore", "LabFile", "Processes"],
+            path: "Tests/Lab/Page", swiftSettings: settings),
+        .testTarget(
+            name: "LabClassesTests", dependencies: ["LabCoreTests", "LabFakes", "LabClasses", "LabCore", "LabHosts", "LabFile", "Processes"],
+            path: "Tests/Lab/Classes", exclude: ["Recorded"], swiftSettings: settings),
+        .testTarget(
+            name: "LabCoreTests",
+            dependencies: ["LabFakes", "SeededRandom", "LabCore", "LabFile", "MachineCore", "DockerAPI", "Processes"],
+            path: "Tests/Lab/Core", exclude: ["Recorded"], swiftSettings: settings),
+        .testTarget(
+            name: "LabHostsTests", dependencies: ["LabFakes", "LabHosts", "LabFile"], path: "Tests/Lab/Hosts",
             swiftSettings: settings),
         .testTarget(
-            name: "LabPageTests", dependencies: ["LabPage", "LabCore", "Processes"], path: "Tests/Lab/Page",
+            name: "LabComposeTests", dependencies: ["LabFakes", "LabCompose", "LabFile"], path: "Tests/Lab/Compose",
             swiftSettings: settings),
         .testTarget(
-            name: "LabCoreTests", dependencies: ["LabFakes", "SeededRandom", "LabCore", "MachineCore", "DockerAPI", "Processes"],
-            path: "Tests/Lab/Core", exclude: ["Recorded"],
-            swiftSettings: settings),
+            name: "LabFileTests", dependencies: ["LabFakes", "SeededRandom", "LabFile", "MachineCore"], path: "Tests/Lab/File",
+            exclude: ["Recorded"], swiftSettings: settings),
 
         .testTarget(
             name: "SwarmGatewayTests",
@@ -386,7 +415,8 @@ let package = Package(
         .target(name: "TestRequirements", path: "Tests/Support/TestRequirements", swiftSettings: settings),
         // Machines and swarms in memory.
         .target(
-            name: "LabFakes", dependencies: ["LabCore", "MachineCore", "DockerAPI", "Processes"], path: "Tests/Support/LabFakes",
+            name: "LabFakes", dependencies: ["LabCore", "LabFile", "MachineCore", "DockerAPI", "Processes"],
+            path: "Tests/Support/LabFakes",
             swiftSettings: settings),
         .target(
             name: "NetworkNamespaces", dependencies: ["CNetlink"], path: "Tests/Support/NetworkNamespaces",

@@ -1,6 +1,8 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
+import LabHosts
 import MachineCore
 
 /// Options of every command: the machine store and the hypervisor.
@@ -35,7 +37,7 @@ struct LabOptions: ParsableArguments {
         instance ?? ProcessInfo.processInfo.environment["LAB_INSTANCE"].flatMap { $0.isEmpty ? nil : $0 }
     }
 
-    private var ownStore: MachineStore {
+    var ownStore: MachineStore {
         let set = storagePath ?? ProcessInfo.processInfo.environment["MACHINE_STORAGE_PATH"] ?? ""
         return MachineStore(
             root: set.isEmpty
@@ -44,7 +46,9 @@ struct LabOptions: ParsableArguments {
 
     private var machineStore: MachineStore { chosenInstance.map(ownStore.instance) ?? ownStore }
 
-    var store: LabStore { LabStore(root: machineStore.root) }
+    var store: LabStore { store(of: chosenInstance) }
+
+    func store(of instance: String?) -> LabStore { LabStore(root: (instance.map(ownStore.instance) ?? ownStore).root) }
 
     /// The hosts of labs that were created from this computer.
     var places: LabPlaces { LabPlaces(root: ownStore.root) }
@@ -84,13 +88,8 @@ struct LabOptions: ParsableArguments {
         for warning in found.warnings {
             Terminal.write(warning.text(file: found.file.shownPath) + "\n", to: .errors)
         }
-        var topology = found.topology
-        topology.orchestrator = orchestrator ?? LabState.orchestrator(of: topology, store: store)
-        // Another instance probably uses the subnet of the lab file.
-        if machineStore.instanceName != nil { topology.network = nil }
-        topology.isLight = try isLight || store.load(topology.name)?.isLight ?? false
-        return Workspace(
-            topology: topology, file: found.file, source: found.source, fleet: try await fleet(), store: store, events: events)
+        return try Workspace(
+            found, fleet: await fleet(), store: store, orchestrator: orchestrator, isLight: isLight, events: events)
     }
 
     /// Splits `[LAB] REST…`: the first name is the lab if there are more than `least` names.

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
 import Processes
 import SwarmlabVersion
 
@@ -143,7 +144,8 @@ struct LabCommand: AsyncParsableCommand {
         subcommands: [
             Learn.self, Open.self, Try.self, Load.self, Pull.self, Validate.self, Up.self, Run.self, Down.self, Status.self,
             List.self, Suspend.self, Resume.self, CreateCheckpoint.self, Rewind.self, ListCheckpoints.self, SSH.self, Exec.self,
-            Env.self, BreakLab.self, Heal.self, SSHConfiguration.self, PrintInventory.self, Promote.self, Demote.self, Logs.self,
+            Env.self, FaultCommand.self, Heal.self, SSHConfiguration.self, PrintInventory.self, Promote.self, Demote.self,
+            Logs.self,
             Graph.self,
             WriteEvidence.self, Forward.self, HostCommand.self, ClassCommand.self,
         ])

@@ -25,6 +25,9 @@ struct PageOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The key of the certificate.", valueName: "file"), completion: .file(extensions: ["pem", "key"]))
     var certificateKey: String?
 
+    var files: [String?] { [certificate, certificateKey] }
+    var relay: RemoteUse.Relay { .page(opensBrowser: !noBrowser) }
+
     func validate() throws {
         guard (certificate == nil) == (certificateKey == nil) else {
             throw ValidationError("--certificate and --certificate-key belong together")

@@ -1,5 +1,4 @@
 import ArgumentParser
-import LabCore
 
 /// A duration on the command line: `90s`, `5m`.
 struct TimeArgument: ExpressibleByArgument {

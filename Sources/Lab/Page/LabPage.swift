@@ -1,4 +1,5 @@
 import Foundation
+import LabClasses
 import LabCore
 import NIOCore
 import NIOSSL
@@ -68,7 +69,7 @@ public struct LabPage: Sendable {
         }
     }
 
-    /// A page of a stranger that points to this computer has another name.
+    /// With DNS rebinding, a foreign page sends another name.
     private func ownNames() -> @Sendable (String) -> Bool {
         let own = Set(options.names.map { ($0.contains(":") ? "[\($0)]" : $0).lowercased() })
         return { own.contains($0.replacing(#/:[0-9]+$/#, with: "").lowercased()) }

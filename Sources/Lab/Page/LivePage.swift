@@ -10,8 +10,8 @@ actor LivePage {
         /// Guides through the exercises of the lab.
         var hasLesson = false
         /// Leaves the machines alone while no browser shows them, because many labs share this computer.
-        var rests = false
-        var mostCheckpoints = Int.max
+        var pausesWithoutClients = false
+        var maxCheckpoints = Int.max
         var beginUndo: LessonGuide.BeginUndo = { {} }
         /// Receives each new state of the lesson.
         var followLesson: @Sendable (LessonView) async -> Void = { _ in }
@@ -50,12 +50,12 @@ actor LivePage {
     }
 
     private func keepCurrent() async throws {
-        let control = PageControl(lab, mostCheckpoints: options.mostCheckpoints) { [state] in await state.set("control", $0) }
+        let control = PageControl(lab, maxCheckpoints: options.maxCheckpoints) { [state] in await state.set("control", $0) }
         self.control = control
         await publishLab()
         for terminal in terminals.values { await terminal.begin() }
         try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await self.options.rests ? self.watchForClients() : self.watch() }
+            group.addTask { try await self.options.pausesWithoutClients ? self.watchForClients() : self.watch() }
             group.addTask { try await self.watchPorts() }
             group.addTask {
                 // Ends with the lab.
@@ -82,12 +82,12 @@ actor LivePage {
                 end = .now + .seconds(10)
                 if watching == nil {
                     watching = Task { try await watch() }
-                    await guide?.rest(false)
+                    await guide?.setPaused(false)
                 }
             } else if watching != nil, SuspendingClock.now > end {
                 watching?.cancel()
                 watching = nil
-                await guide?.rest(true)
+                await guide?.setPaused(true)
             }
             try await Task.sleep(for: .milliseconds(250))
         }
@@ -110,7 +110,7 @@ actor LivePage {
         Task { await control?.perform(command) }
     }
 
-    func speak(_ language: String) async {
+    func setLanguage(_ language: String) async {
         guard language.count <= 10 else { return }
         self.language = language
         await guide?.use(language: language)
@@ -165,7 +165,7 @@ actor LivePage {
     private var ports: Set<Int> = []
     private var answers: [Int: [PageEntries.Answer]] = [:]
     private var lastChange = SuspendingClock.now
-    private static let mostAnswers = 90
+    private static let maxAnswers = 90
 
     private func watchPorts() async throws {
         while true {
@@ -195,7 +195,7 @@ actor LivePage {
         // A service that is still starting is not silent.
         guard answer.duration != nil || !known.isEmpty else { return answers[port] = [] }
         let task = tasks.first { $0.isNamed(in: answer.text) }
-        answers[port] = known.suffix(Self.mostAnswers - 1) + [.init(answer, task: task?.id)]
+        answers[port] = known.suffix(Self.maxAnswers - 1) + [.init(answer, task: task?.id)]
     }
 
     // MARK: Lesson
@@ -204,7 +204,7 @@ actor LivePage {
         let (views, sink) = AsyncStream<LessonView>.makeStream()
         let guide = try LessonGuide(lab, language: language, beginUndo: options.beginUndo) { sink.yield($0) }
         self.guide = guide
-        if options.rests, await !state.hasClients { await guide.rest(true) }
+        if options.pausesWithoutClients, await !state.hasClients { await guide.setPaused(true) }
         await continueSession()
         let publishing = Task { for await view in views { await self.show(view) } }
         defer { publishing.cancel() }

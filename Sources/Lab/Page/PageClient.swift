@@ -1,5 +1,4 @@
 import Foundation
-import LabCore
 import NIOCore
 import NIOWebSocket
 import Synchronization
@@ -16,7 +15,7 @@ struct PageClient: Sendable {
         try await socket.executeThenClose { inbound, outbound in
             var frames = inbound.makeAsyncIterator()
             let channel = socket.channel
-            let timer = channel.eventLoop.scheduleTask(in: PageServer.longestGreeting) { channel.close(promise: nil) }
+            let timer = channel.eventLoop.scheduleTask(in: PageServer.handshakeTimeout) { channel.close(promise: nil) }
             defer { timer.cancel() }
             guard case .enter(let entry) = try await Self.request(&frames, outbound) else {
                 return try await PageServer.refuse(outbound)
@@ -93,7 +92,7 @@ struct PageClient: Sendable {
         case .shown(let name, let bytes):
             await page.terminal(name)?.acknowledge(opened.confirm(bytes, shownBy: name), by: id)
         case .control(let command): await page.control(command)
-        case .language(let language): await page.speak(language)
+        case .language(let language): await page.setLanguage(language)
         case .lesson(let command):
             guard let typed = await page.learn(command) else { return }
             try await Self.send(["type": "command", "terminal": typed.terminal, "text": typed.text], outbound)

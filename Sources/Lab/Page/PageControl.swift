@@ -1,4 +1,5 @@
 import LabCore
+import LabFile
 
 /// Changes the machines of a lab for people at its page.
 actor PageControl {
@@ -29,14 +30,14 @@ actor PageControl {
     }
 
     private let lab: Workspace
-    private let mostCheckpoints: Int
+    private let maxCheckpoints: Int
     private let publish: @Sendable (Status) async -> Void
     private var status = Status()
 
-    /// - Parameter mostCheckpoints: the checkpoints that people may have. Each takes as much disk space as the machines use memory.
-    init(_ lab: Workspace, mostCheckpoints: Int = .max, publish: @escaping @Sendable (Status) async -> Void) {
+    /// - Parameter maxCheckpoints: the checkpoints that people may have. Each takes as much disk space as the machines use memory.
+    init(_ lab: Workspace, maxCheckpoints: Int = .max, publish: @escaping @Sendable (Status) async -> Void) {
         self.lab = lab
-        self.mostCheckpoints = mostCheckpoints
+        self.maxCheckpoints = maxCheckpoints
         self.publish = publish
     }
 
@@ -69,8 +70,8 @@ actor PageControl {
         case .checkpoint(let name):
             let lock = try lab.store.lock(lab.name)
             defer { lock.release() }
-            guard try LabCheckpoints(lab).all().count < mostCheckpoints else {
-                throw LabError("this lab has \(mostCheckpoints) checkpoints already, and its host has room for no more")
+            guard try LabCheckpoints(lab).all().count < maxCheckpoints else {
+                throw LabError("this lab has \(maxCheckpoints) checkpoints already, and its host has room for no more")
             }
             try await LabCheckpoints(lab).create(name)
         case .rewind(let name):

@@ -1,6 +1,7 @@
 import DockerAPI
 import Foundation
 import LabCore
+import LabFile
 
 /// The values in ``PageState``, as the page reads them.
 enum PageEntries {

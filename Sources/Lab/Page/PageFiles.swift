@@ -1,6 +1,7 @@
 import Crypto
 import Foundation
 import LabCore
+import LabFile
 import NIOCore
 import NIOHTTP1
 

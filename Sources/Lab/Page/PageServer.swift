@@ -1,5 +1,5 @@
 import Foundation
-import LabCore
+import LabFile
 import NIOCore
 import NIOHTTP1
 import NIOPosix
@@ -12,11 +12,11 @@ struct PageServer: Sendable {
     typealias Socket = NIOAsyncChannel<WebSocketFrame, WebSocketFrame>
 
     let files: PageFiles
-    /// The names under which browsers may reach the server, as in the header `Host`. Others are names of strangers that point here.
+    /// The names under which browsers may reach the server, as in the header `Host`. Any other is an attempt at DNS rebinding.
     let isOwnName: @Sendable (String) -> Bool
     let tls: NIOSSLContext?
     /// Accepts the origin of a page that another server has sent.
-    var isFriend: @Sendable (String) -> Bool = { _ in false }
+    var isAllowedOrigin: @Sendable (String) -> Bool = { _ in false }
     /// The most connections from one address. A whole class may share it.
     var connectionsPerAddress = Int.max
     /// Serves one browser until it leaves.
@@ -24,21 +24,21 @@ struct PageServer: Sendable {
 
     private typealias HTTP = NIOAsyncChannel<HTTPServerRequestPart, HTTPServerResponsePart>
     private enum Connection {
-        /// `isOwn` is false if a page of a stranger has opened it.
+        /// `isOwn` is false if a page of another origin has opened it.
         case socket(Socket, isOwn: Bool)
         case request(HTTP)
     }
 
     /// A pasted text is one message.
-    private static let longestMessage = 1 << 20
+    private static let maxMessageSize = 1 << 20
     /// The time for TLS, the request, and the first message.
-    static let longestGreeting = TimeAmount.seconds(20)
+    static let handshakeTimeout = TimeAmount.seconds(20)
 
     /// Listens until the task is cancelled.
     ///
     /// - Parameter port: 0 for any.
     func run(host: String, port: Int, ready: @Sendable (Int) async throws -> Void) async throws {
-        let guests = Guests(limit: connectionsPerAddress)
+        let connectionLimit = ConnectionLimit(limit: connectionsPerAddress)
         let server = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1).childChannelOption(
                 .socketOption(.so_keepalive), value: 1
@@ -46,9 +46,9 @@ struct PageServer: Sendable {
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .bind(host: host, port: port) { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try guests.add(channel)
+                    try connectionLimit.add(channel)
                     let connection = try configure(channel)
-                    let timer = channel.eventLoop.scheduleTask(in: Self.longestGreeting) { channel.close(promise: nil) }
+                    let timer = channel.eventLoop.scheduleTask(in: Self.handshakeTimeout) { channel.close(promise: nil) }
                     connection.whenComplete { _ in timer.cancel() }
                     return connection
                 }
@@ -69,14 +69,14 @@ struct PageServer: Sendable {
     private func configure(_ channel: any Channel) throws -> EventLoopFuture<Connection> {
         if let tls { try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: tls)) }
         let upgrader = NIOTypedWebSocketServerUpgrader<Connection>(
-            maxFrameSize: Self.longestMessage,
+            maxFrameSize: Self.maxMessageSize,
             shouldUpgrade: { channel, _ in channel.eventLoop.makeSucceededFuture([:]) },
             upgradePipelineHandler: { channel, head in
                 channel.eventLoop.makeCompletedFuture {
                     try channel.pipeline.syncOperations.addHandler(
                         NIOWebSocketFrameAggregator(
                             minNonFinalFragmentSize: 0, maxAccumulatedFrameCount: 1024,
-                            maxAccumulatedFrameSize: Self.longestMessage))
+                            maxAccumulatedFrameSize: Self.maxMessageSize))
                     return .socket(try Socket(wrappingChannelSynchronously: channel), isOwn: isAllowed(head) && isOwnPage(head))
                 }
             })
@@ -127,7 +127,7 @@ struct PageServer: Sendable {
         try await outbound.write(WebSocketFrame(fin: true, opcode: .connectionClose, data: code))
     }
 
-    /// A page of a stranger whose name points to this computer sends that name.
+    /// With DNS rebinding, a foreign page sends its own name.
     private func isAllowed(_ head: HTTPRequestHead) -> Bool {
         let names = head.headers["Host"]
         return names.count == 1 && isOwnName(names[0])
@@ -136,12 +136,12 @@ struct PageServer: Sendable {
     /// Browsers connect to sockets for every page, and say for which.
     private func isOwnPage(_ head: HTTPRequestHead) -> Bool {
         guard let origin = head.headers.first(name: "Origin"), let host = head.headers.first(name: "Host") else { return false }
-        return origin == (tls == nil ? "http" : "https") + "://" + host || isFriend(origin)
+        return origin == (tls == nil ? "http" : "https") + "://" + host || isAllowedOrigin(origin)
     }
 }
 
 /// Counts the connections of each address.
-private final class Guests: Sendable {
+private final class ConnectionLimit: Sendable {
     private let counts = Mutex<[String: Int]>([:])
     private let limit: Int
 

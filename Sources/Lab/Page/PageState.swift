@@ -17,7 +17,7 @@ actor PageState {
     private var forgotten = 0
     private var bells: [UUID: AsyncStream<Void>.Continuation] = [:]
 
-    private static let mostRemovals = 2000
+    private static let maxRemovals = 2000
 
     var hasClients: Bool { !bells.isEmpty }
 
@@ -41,7 +41,7 @@ actor PageState {
 
     private func forgetRemovals() {
         let removed = values.filter { $0.value.json == nil }
-        guard removed.count > Self.mostRemovals else { return }
+        guard removed.count > Self.maxRemovals else { return }
         forgotten = removed.values.map(\.revision).max() ?? forgotten
         for name in removed.keys { values[name] = nil }
     }

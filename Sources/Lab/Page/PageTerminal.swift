@@ -29,11 +29,11 @@ actor PageTerminal {
         var hasGap = false
     }
 
-    private static let longestHistory = 256 << 10
+    private static let maxHistorySize = 256 << 10
     /// Beyond this, xterm.js becomes slow, and finally discards output.
-    private static let mostPending = 500_000
+    private static let maxPending = 500_000
     /// A browser in the background stops showing output. Programs do not wait longer than this for it.
-    private static let longestWait = Duration.seconds(5)
+    private static let maxWait = Duration.seconds(5)
 
     init(_ shell: PageShell) {
         name = shell.name
@@ -146,7 +146,7 @@ actor PageTerminal {
     func acknowledge(_ bytes: Int, by id: UUID) {
         guard let viewer = viewers[id] else { return }
         viewers[id]?.pending = max(0, viewer.pending - max(0, bytes))
-        guard viewer.hasGap, viewer.pending - bytes < Self.mostPending / 4 else { return }
+        guard viewer.hasGap, viewer.pending - bytes < Self.maxPending / 4 else { return }
         viewers[id]?.hasGap = false
         // Resets the terminal, which may be in the middle of a sequence.
         show(ByteBuffer(bytes: Array("\u{1B}c".utf8) + history), to: id)
@@ -159,20 +159,20 @@ actor PageTerminal {
     }
 
     private func deliver(_ bytes: ByteBuffer) async {
-        let deadline = SuspendingClock.now + Self.longestWait
-        while !viewers.isEmpty, viewers.values.allSatisfy({ $0.pending > Self.mostPending && !$0.hasGap }),
+        let deadline = SuspendingClock.now + Self.maxWait
+        while !viewers.isEmpty, viewers.values.allSatisfy({ $0.pending > Self.maxPending && !$0.hasGap }),
             SuspendingClock.now < deadline, !Task.isCancelled
         { try? await Task.sleep(for: .milliseconds(5)) }
         history += bytes.readableBytesView
-        if history.count > 2 * Self.longestHistory { trimHistory() }
+        if history.count > 2 * Self.maxHistorySize { trimHistory() }
         for (id, viewer) in viewers {
-            if viewer.hasGap || viewer.pending > Self.mostPending { viewers[id]?.hasGap = true } else { show(bytes, to: id) }
+            if viewer.hasGap || viewer.pending > Self.maxPending { viewers[id]?.hasGap = true } else { show(bytes, to: id) }
         }
     }
 
     /// Keeps whole lines.
     private func trimHistory() {
-        let rest = history.suffix(Self.longestHistory)
+        let rest = history.suffix(Self.maxHistorySize)
         history = Array(rest.firstIndex(of: UInt8(ascii: "\n")).map { rest[($0 + 1)...] } ?? rest)
     }
 }

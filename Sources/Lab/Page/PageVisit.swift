@@ -1,5 +1,4 @@
 import Foundation
-import LabCore
 
 /// The content that a browser's key opens, and its rights there.
 struct PageVisit: Sendable {

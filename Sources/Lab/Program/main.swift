@@ -3,7 +3,7 @@ import LabCommands
 import LabCore
 
 await LabProgram.main { options in
-    VirtualMachineFleet(
+    LibvirtFleet(
         storagePath: options.storagePath, libvirtURI: options.libvirtURI,
         programs: try Programs.folder(store: options.storagePath))
 }

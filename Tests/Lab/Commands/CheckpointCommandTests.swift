@@ -2,7 +2,7 @@ import Foundation
 import LabFakes
 import Testing
 
-@testable import LabCore
+@testable import LabCommands
 
 /// `suspend`, `resume`, `checkpoint`, `rewind` and `checkpoints`.
 @Suite struct CheckpointCommandTests {

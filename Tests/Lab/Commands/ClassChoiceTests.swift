@@ -17,7 +17,7 @@ import Testing
             if answer != nil { screen.text.withLock { $0 += question } }
             return answer
         }
-        let isLight = await CommandContext.$current.withValue(context) { await BeginClass.chooseLight(on: "big1") { true } }
+        let isLight = await CommandContext.$current.withValue(context) { await ClassUp.chooseLight(on: "big1") { true } }
         return (isLight, screen.text.withLock { $0 })
     }
 

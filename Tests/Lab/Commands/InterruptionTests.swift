@@ -2,6 +2,8 @@ import Foundation
 import Processes
 import Testing
 
+@testable import LabCommands
+
 /// Runs the program `lab` itself.
 @Suite struct InterruptionTests {
     /// The program is built into the same folder as the tests.

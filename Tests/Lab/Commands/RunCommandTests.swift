@@ -2,6 +2,7 @@ import Foundation
 import LabFakes
 import Testing
 
+@testable import LabCommands
 @testable import LabCore
 
 @Suite struct RunCommandTests {

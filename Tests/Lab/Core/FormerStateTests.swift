@@ -18,13 +18,4 @@ import Testing
         #expect(try state.topology().machines.map(\.name) == state.machines)
         #expect(state.checkpoints.map(\.name) == (release == "d5fae4e" ? ["before"] : []))
     }
-
-    @Test func `a class of a former release goes on as it was`() throws {
-        func recorded<Value: Decodable>(_ name: String) throws -> Value {
-            let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Recorded/483fc378.\(name).json")
-            return try JSONDecoder().decode(Value.self, from: Data(contentsOf: file))
-        }
-        let (plan, roster): (ClassPlan, ClassRoster) = (try recorded("class"), try recorded("roster"))
-        #expect(plan.hosts.map(plan.roster) == [roster])
-    }
 }

@@ -4,6 +4,7 @@ import LabFakes
 import Testing
 
 @testable import LabCore
+@testable import LabFile
 
 /// Labs on machines in memory, with their own store.
 struct LabFixture {

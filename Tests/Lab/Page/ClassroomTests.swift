@@ -1,7 +1,8 @@
 import Foundation
-import LabCore
 import Testing
 
+@testable import LabClasses
+@testable import LabFile
 @testable import LabPage
 
 @Suite(.timeLimit(.minutes(1))) struct ClassroomTests {

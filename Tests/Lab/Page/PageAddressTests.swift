@@ -1,5 +1,4 @@
 import Foundation
-import LabCore
 import Testing
 
 @testable import LabPage

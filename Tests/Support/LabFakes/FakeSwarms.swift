@@ -1,6 +1,7 @@
 import DockerAPI
 import Foundation
 import LabCore
+import LabFile
 import Synchronization
 
 /// The swarms of a ``FakeFleet``, in memory.

@@ -1,5 +1,5 @@
 import DockerAPI
-import LabCore
+import LabFile
 
 extension SwarmNode {
     package init(

@@ -1,13 +1,14 @@
 import ArgumentParser
 import Foundation
-import LabCore
+import LabClasses
+import LabFile
 
 struct ClassCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "class", abstract: "Give each student of a class a lab of their own, on one or several computers.",
         discussion: "Students only need a browser. The trainer sees who is at which exercise.",
         subcommands: [
-            BeginClass.self, ShowClass.self, OpenClass.self, PrintSheet.self, MoveStudents.self, EndClass.self, ServeClass.self,
+            ClassUp.self, ShowClass.self, OpenClass.self, PrintSheet.self, MoveStudents.self, ClassDown.self, ServeClass.self,
             AdviseClass.self,
         ],
         defaultSubcommand: ShowClass.self)
@@ -19,23 +20,9 @@ extension StoreOptions {
     var plans: ClassPlans { ClassPlans(root: root) }
 
     func director(_ plan: ClassPlan) -> ClassDirector {
-        let (root, environment) = (root, CommandContext.current.environment)
-        return ClassDirector(plan, plans: plans) { name in
-            ClassHost(name, root: root, program: URL(filePath: MachineShells.program), environment: environment)
-        }
-    }
-}
-
-extension ClassDirector {
-    /// Measures how many students fit on hosts.
-    func rooms(on hosts: [String], lab: (String) -> Topology) async throws -> [ClassRoom] {
-        var rooms: [ClassRoom] = []
-        for name in hosts {
-            guard let report = try await host(name).report() else { continue }
-            let present = plan.students.count { $0.host == name }
-            rooms.append(ClassRoom(report, of: name, lab: lab(name), present: present))
-        }
-        return rooms
+        ClassDirector(
+            plan, root: root, program: URL(filePath: MachineShells.program), environment: CommandContext.current.environment,
+            trainer: (tell: { Terminal.print($0) }, warn: { Terminal.printError($0) }))
     }
 }
 
@@ -152,47 +139,19 @@ struct MoveStudents: AsyncParsableCommand {
 
     func run() async throws {
         var director = options.director(try options.plans.find(name))
-        guard director.plan.hosts.contains(where: { $0.name == from }) else {
-            throw LabError("\(from) is no host of the class; it has \(director.plan.hosts.map(\.name).joined(separator: ", "))")
-        }
-        let reports = try await director.update()
-        let alive = reports.filter { $0.error == nil && $0.host != from }.map(\.host)
-        guard !alive.isEmpty else {
-            throw LabError("no other host of the class answers; add one with: lab class up \(director.plan.lab) --hosts …")
-        }
-        let topology = try TopologyReader.read(file: URL(filePath: director.plan.lab)).topology
-        let hosts = director.plan.hosts
-        let rooms = try await director.rooms(on: alive) { name in
-            var topology = topology
-            topology.isLight = hosts.first { $0.name == name }?.isLight ?? true
-            return topology
-        }
-        var new: [String: Int] = [:]
-        let moved = try director.move(from: from) { _ in
-            guard let host = ClassRoom.best(of: rooms, load: new) else { throw LabError("no host has room") }
-            new[host, default: 0] += 1
-            return host
-        }
-        for error in await director.apply(to: reports.filter { $0.error == nil }.map(\.host)) { Terminal.printError(error) }
-        // Until the new hosts know their students, they would send them back.
-        let deadline = SuspendingClock.now + .seconds(30)
-        while SuspendingClock.now < deadline {
-            let seats = try await director.update().flatMap { report in
-                (report.status?.seats ?? []).map { "\(report.host)/\($0.number)" }
-            }
-            if moved.allSatisfy({ seats.contains("\($0.host)/\($0.number)") }) { break }
-            try await Task.sleep(for: .milliseconds(500))
-        }
+        let moved = try await director.moveStudents(from: from)
         for student in moved {
             Terminal.print(
                 "Student \(student.number)\(student.name.isEmpty ? "" : " (\(student.name))") goes on at \(student.host), after step \(student.finishedSteps)"
             )
         }
-        for host in director.plan.hosts where new[host.name] != nil { Terminal.print("Their pages are at \(host.address)") }
+        for host in director.plan.hosts where moved.contains(where: { $0.host == host.name }) {
+            Terminal.print("Their pages are at \(host.address)")
+        }
     }
 }
 
-struct EndClass: AsyncParsableCommand {
+struct ClassDown: AsyncParsableCommand {
     static let configuration = CommandConfiguration(commandName: "down", abstract: "End a class, and remove all of its labs.")
 
     @OptionGroup var options: StoreOptions
@@ -204,31 +163,9 @@ struct EndClass: AsyncParsableCommand {
     var name: String?
 
     func run() async throws {
-        let director = options.director(try options.plans.find(name))
-        var plan = director.plan
-        plan.isEnding = true
-        try options.plans.save(plan)
-        var reached: [ClassHost] = []
-        for host in plan.hosts {
-            do {
-                let connected = try director.host(host.name)
-                try await connected.connection?.open(asks: true)
-                try await connected.end(plan.name)
-                Terminal.print("\(host.name): removing the labs")
-                reached.append(connected)
-            } catch {
-                Terminal.printError("\(error)")
-            }
-        }
-        guard force || reached.count == plan.hosts.count else {
-            throw LabError(
-                "some hosts keep their labs; when they answer, repeat: lab class down \(plan.name). --force forgets them")
-        }
-        for host in reached {
-            while try await !host.isGone(plan.name) { try await Task.sleep(for: .seconds(1)) }
-        }
-        try options.plans.remove(plan.name)
-        Terminal.print("Class \"\(plan.name)\" has ended")
+        var director = options.director(try options.plans.find(name))
+        try await director.end(forgetsSilentHosts: force)
+        Terminal.print("Class \"\(director.plan.name)\" has ended")
     }
 }
 

@@ -1,5 +1,6 @@
 import Foundation
-import LabCore
+import LabClasses
+import LabFile
 
 /// A sheet to print and cut: the address and the key of each student.
 struct ClassSheet {
@@ -78,8 +79,5 @@ struct ClassSheet {
         return "<article>\n\(lines.joined(separator: "\n"))\n</article>\n"
     }
 
-    private static func escaped(_ text: String) -> String {
-        text.replacing("&", with: "&amp;").replacing("<", with: "&lt;").replacing(">", with: "&gt;").replacing(
-            "\"", with: "&quot;")
-    }
+    private static func escaped(_ text: String) -> String { text.xmlEscaped }
 }

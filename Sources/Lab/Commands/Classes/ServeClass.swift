@@ -1,6 +1,8 @@
 import ArgumentParser
 import Foundation
+import LabClasses
 import LabCore
+import LabFile
 import LabPage
 import MachineCore
 
@@ -59,13 +61,8 @@ struct ServeClass: AsyncParsableCommand {
         let labs = LabStore(root: store.root)
         let file = URL(filePath: roster.lab)
         let found = try LabLocator(directory: file.deletingLastPathComponent(), store: labs).find(file.path)
-        var topology = found.topology
-        topology.orchestrator = LabState.orchestrator(of: topology, store: labs)
-        // Each student has a network.
-        topology.network = nil
-        topology.isLight = try labs.load(topology.name)?.isLight ?? roster.isLight
-        return Workspace(
-            topology: topology, file: found.file, source: found.source, fleet: try await options.fleet(of: store), store: labs)
+        let isLight = try roster.isLight && labs.load(found.topology.name) == nil
+        return try Workspace(found, fleet: await options.fleet(of: store), store: labs, isLight: isLight)
     }
 
     /// Each browser, terminal and machine needs some.

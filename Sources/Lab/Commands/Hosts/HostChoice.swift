@@ -1,6 +1,8 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
+import LabHosts
 
 /// Finds the computer for a command: the one that the user names, the one that has the lab, or for a new lab the one with the most room.
 struct HostChoice {
@@ -8,10 +10,11 @@ struct HostChoice {
     /// The arguments of `lab` without `--host`.
     let words: [String]
     private let named: String?
+    private let use: RemoteUse
     private let environment = CommandContext.current.environment
 
     init(_ verb: any LabVerb, _ words: [String]) {
-        self.verb = verb
+        (self.verb, use) = (verb, verb.remote)
         (self.words, named) = Self.withoutHost(words)
     }
 
@@ -36,17 +39,19 @@ struct HostChoice {
 
     /// The lab that the command names; nil if it is not known here.
     private(set) lazy var lab: String? = {
-        let candidates = words.dropFirst().prefix { $0 != "--" }.filter { !$0.hasPrefix("-") }
-        for word in candidates.map(Optional.some) + [nil] {
-            if let word, places.host(of: key(word)) != nil { return word }
-            if let found = try? verb.options.find(word) { return found.topology.name }
-        }
-        return nil
+        if case .trying(let stack) = use.placement { return stack }
+        if let word = use.lab, places.host(of: key(word)) != nil { return word }
+        return try? verb.options.find(use.lab).topology.name
     }()
 
     private var places: LabPlaces { verb.options.places }
 
-    private func key(_ lab: String) -> String { verb.options.chosenInstance.map { "\($0)/\(lab)" } ?? lab }
+    private var instance: String? {
+        guard case .trying(let stack?) = use.placement else { return verb.options.chosenInstance }
+        return verb.options.chosenInstance ?? TrialRun.instance(for: stack)
+    }
+
+    private func key(_ lab: String) -> String { instance.map { "\($0)/\(lab)" } ?? lab }
 
     /// - Returns: nil for this computer.
     mutating func host() async throws -> RemoteHost? {
@@ -56,13 +61,14 @@ struct HostChoice {
             }
             return host.isHere ? nil : host
         }
-        guard !(verb is List), !(verb is Load) else { return nil }
-        if !places.hosts.isEmpty, let lab, try verb.options.store.load(lab) == nil, let host = places.host(of: key(lab)) {
-            return host
+        guard use.placement != .here else { return nil }
+        let hosts = try use.placement.createsLab ? HostSettings(environment: environment)?.hosts() ?? [] : []
+        guard !hosts.isEmpty || !places.hosts.isEmpty else { return nil }
+        if let lab {
+            guard try verb.options.store(of: instance).load(lab) == nil else { return nil }
+            if let host = places.host(of: key(lab)) { return host }
         }
-        guard let hosts = try HostSettings(environment: environment)?.hosts(), !hosts.isEmpty else { return nil }
-        if let lab, try verb.options.store.load(lab) != nil { return nil }
-        guard verb is Up || verb is Run || verb is Try || (verb as? Learn)?.lab != nil else { return nil }
+        guard !hosts.isEmpty else { return nil }
         return try await roomiest(of: hosts)
     }
 
@@ -86,8 +92,8 @@ struct HostChoice {
 
     /// Remembers where the lab is, as long as it is up.
     mutating func remember(_ connection: HostConnection) async throws {
-        guard verb is Up || verb is Run || verb is Learn || verb is Down, let lab else { return }
-        let instance = verb.options.chosenInstance.map { "--instance \($0)" } ?? ""
+        guard use.placement.createsLab || use.placement == .removing, let lab else { return }
+        let instance = instance.map { "--instance \($0)" } ?? ""
         // Also after an interruption.
         let up = try await Task { try await connection.run("LAB_HOST=localhost lab ls -q \(instance)") }.value
         try places.set(up.split(separator: "\n").contains(Substring(lab)) ? connection.host : nil, of: key(lab))

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
-import LabCore
+import LabFile
+import LabHosts
 import Processes
 import SwarmlabVersion
 
@@ -67,47 +68,9 @@ struct AddHost: AsyncParsableCommand {
             if version == nil { throw LabError("\(host) needs Swarmlab to run labs") }
             return
         }
-        let folder = try await connection.run("mktemp -d")
-        for (number, file) in package.enumerated() {
-            Terminal.print("Sending \(file)")
-            guard let content = try? Data(contentsOf: URL(filePath: file), options: .mappedIfSafe) else {
-                throw LabError("cannot read \(file)")
-            }
-            try await connection.run("cat >\(folder)/\(number).deb", input: content, within: .seconds(1800))
-        }
-        // Debian has no curl, which Swarmlab needs later, too.
-        let download = """
-            command -v curl >/dev/null || $sudo apt-get install -y -q curl ca-certificates || exit
-            for name in swarmlab swarmlab-images; do
-                curl -fL --progress-bar -o \(folder)/$name.deb \
-                    \(ShellWord.quote(release))/${name}_\(Swarmlab.version)_$(dpkg --print-architecture).deb && continue
-                echo 'To use packages that you have here, repeat the command with --package swarmlab_*.deb swarmlab-images_*.deb' >&2
-                exit 1
-            done
-            """
-        let script = """
-            trap 'rm -rf \(folder)' EXIT
-            command -v apt-get >/dev/null || { echo 'Only Debian and Ubuntu can be set up from here: install the package by hand.' >&2; exit 1; }
-            sudo=; [ "$(id -u)" = 0 ] || sudo=sudo
-            $sudo apt-get update -q
-            \(package.isEmpty ? download : ":")
-            install() { $sudo apt-get install -y -q --allow-downgrades "$@" \(folder)/*.deb libvirt-daemon-driver-lxc; }
-            # Without internet, the packages that are only recommended are missing.
-            install || install --no-install-recommends || exit
-            [ -z "$sudo" ] || sudo adduser "$(id -un)" libvirt
-            """
-        let isTerminal = isatty(STDIN_FILENO) == 1
-        let status = try await connection.command(script, options: isTerminal ? ["-tt"] : []).runAttached()
-        guard status == 0 else { throw LabError("Swarmlab was not installed on \(host); see above") }
-        // The old connection does not have the new group.
-        try await connection.close()
-        try await connection.open(asks: true)
-    }
-
-    /// The address of the packages.
-    private var release: String {
-        let mirror = CommandContext.current.environment["SWARMLAB_RELEASES"]
-        return "\(mirror ?? "https://github.com/swarmlab/swarmlab/releases/download")/v\(Swarmlab.version)"
+        let releases = CommandContext.current.environment[
+            "SWARMLAB_RELEASES", default: "https://github.com/swarmlab/swarmlab/releases/download"]
+        try await connection.install(package, version: Swarmlab.version, releases: releases, note: Terminal.print)
     }
 
     private func isConfirmed(_ question: String) throws -> Bool {

@@ -3,4 +3,51 @@ import ArgumentParser
 /// A command that can run on another computer (`--host`).
 protocol LabVerb: AsyncParsableCommand, Sendable {
     var options: LabOptions { get }
+    var remote: RemoteUse { get }
+}
+
+/// What a command needs to run on another computer. Nothing has a default, so a new command has to decide everything.
+struct RemoteUse {
+    /// Where the command runs if the user names no host.
+    enum Placement: Equatable {
+        /// On this computer.
+        case here
+        /// Where its lab is.
+        case existing
+        /// Where its lab is, or on the host with the most room. The place is remembered while the lab is up.
+        case creating
+        /// As ``creating``, for a stack with this name in an instance of its own.
+        case trying(stack: String?)
+        /// Where its lab is. It creates machines for its own duration if the lab is down.
+        case borrowing
+        /// Where its lab is. The place is forgotten afterwards.
+        case removing
+
+        var createsLab: Bool { if case .trying = self { true } else { self == .creating } }
+    }
+
+    /// How the command's result gets to the user.
+    enum Relay: Equatable {
+        /// Output and exit status, as they are.
+        case output
+        /// The same for a command of the user, which may end with the status of `ssh`'s own failures.
+        case shell
+        /// Addresses and paths in the output are replaced by those of this computer.
+        case environment, sshConfiguration
+        /// The lab's published ports answer on this computer.
+        case ports
+        /// So does its page.
+        case page(opensBrowser: Bool)
+        /// These images of this computer's Docker go there as archives.
+        case images([String])
+    }
+
+    /// The lab as the user names it; nil for that of the current folder. It is sent if it is a file.
+    let lab: String?
+    let placement: Placement
+    /// Other files and folders that go to the host, as the user has written them.
+    let reads: [String?]
+    /// Files and folders whose new content comes back.
+    let writes: [String?]
+    let relay: Relay
 }

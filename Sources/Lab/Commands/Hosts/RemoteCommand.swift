@@ -1,12 +1,15 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
+import LabHosts
 import Processes
 import SwarmlabVersion
 
 /// Runs a command of `lab` on another computer.
 struct RemoteCommand {
-    let verb: any LabVerb
+    private let options: LabOptions
+    private let use: RemoteUse
     let words: [String]
     let connection: HostConnection
     private let lab: RemoteLab
@@ -14,8 +17,7 @@ struct RemoteCommand {
     /// Connects to the host.
     init(_ verb: any LabVerb, _ words: [String], on host: RemoteHost) async throws {
         let environment = CommandContext.current.environment
-        self.verb = verb
-        self.words = words
+        (options, use, self.words) = (verb.options, verb.remote, words)
         connection = HostConnection(host, environment: environment)
         lab = try await RemoteLab(
             connection, folder: URL(filePath: FileManager.default.currentDirectoryPath, directoryHint: .isDirectory),
@@ -25,22 +27,21 @@ struct RemoteCommand {
     /// - Returns: the exit status of `lab` there.
     func run() async throws -> Int32 {
         try checkVersion()
-        if verb is Up || verb is Run || verb is Learn || verb is Try || verb is Pull {
+        if use.placement.createsLab || use.placement == .borrowing {
             try await connection.shareRegistrySettings(
-                of: verb.options.store.folder.deletingLastPathComponent(), environment: CommandContext.current.environment)
+                of: options.store.folder.deletingLastPathComponent(), environment: CommandContext.current.environment)
         }
-        switch verb {
-        case is Env: return try await RemoteEnvironment(connection, verb.options).print(try await output())
-        case is SSHConfiguration:
-            Terminal.print(try await RemoteEnvironment(connection, verb.options).sshConfiguration(try await output()))
+        switch use.relay {
+        case .environment: return try await RemoteEnvironment(connection, options).print(try await output())
+        case .sshConfiguration:
+            Terminal.print(try await RemoteEnvironment(connection, options).sshConfiguration(try await output()))
             return 0
-        case is Forward:
+        case .ports:
             try await RemotePorts(connection).run { try await stream(words + ["--print"], $0) }
             return 0
-        case let load as Load: return try await send(load.images)
-        case is Open: return try await page()
-        case let learn as Learn where learn.page: return try await page()
-        default: break
+        case .images(let images): return try await send(images)
+        case .page(let opensBrowser): return try await page(opensBrowser: opensBrowser)
+        case .output, .shell: break
         }
         if isatty(STDIN_FILENO) == 1, Terminal.isOutputTerminal { return try await runInTerminal() }
         let write = CommandContext.current.write
@@ -57,8 +58,9 @@ struct RemoteCommand {
                 + "lab host add \(connection.host) updates it\n", to: .errors)
     }
 
-    private func prepare(_ words: [String]) async throws -> RemoteLab.Call {
-        let call = try await lab.prepare(words)
+    private func prepare(_ words: [String], alsoReading archives: [String] = []) async throws -> RemoteLab.Call {
+        let reads = ([use.lab] + use.reads).compactMap(\.self) + archives
+        let call = try await lab.prepare(words, reads: reads, writes: use.writes.compactMap(\.self))
         if let note = call.note { Terminal.write("\(note)\n", to: .errors) }
         return call
     }
@@ -74,9 +76,12 @@ struct RemoteCommand {
     /// Runs the command without a terminal.
     ///
     /// - Parameter output: receives the output as it arrives.
-    func stream(_ words: [String], _ output: @escaping @Sendable (Processes.OutputStream, Data) -> Void) async throws -> Int32 {
+    func stream(
+        _ words: [String], alsoReading archives: [String] = [],
+        _ output: @escaping @Sendable (Processes.OutputStream, Data) -> Void
+    ) async throws -> Int32 {
         CommandContext.current.catchInterruptions()
-        let call = try await prepare(words)
+        let call = try await prepare(words, alsoReading: archives)
         let (lab, connection) = (lab, connection)
         // Its own task, because an interrupted command first cleans up.
         let task = Task { try await connection.command(call.script).run(output: output).status }
@@ -91,7 +96,7 @@ struct RemoteCommand {
 
     /// 255 is the status of `ssh` itself.
     private func explained(_ status: Int32) throws -> Int32 {
-        guard status == 255, !(verb is Exec), !(verb is SSH) else { return status }
+        guard status == 255, use.relay != .shell else { return status }
         throw LabError("the connection to \(connection.host) was lost; the lab is still there: lab --host \(connection.host) ls")
     }
 
@@ -107,15 +112,14 @@ struct RemoteCommand {
     // MARK: Pages and images
 
     /// Opens the page here. Ports that services publish answer here, too.
-    private func page() async throws -> Int32 {
-        let page = RemotePage(connection, opensBrowser: !words.contains("--no-browser"))
-        let own = words + (words.contains("--no-browser") ? [] : ["--no-browser"])
-        let name = verb.options
+    private func page(opensBrowser: Bool) async throws -> Int32 {
+        let page = RemotePage(connection, opensBrowser: opensBrowser)
+        let own = words + (opensBrowser ? ["--no-browser"] : [])
         return try await withThrowingTaskGroup(of: Int32?.self) { group in
             group.addTask { try await page.run { try await stream(own, $0) } }
             group.addTask {
                 guard let lab = await page.lab() else { return nil }
-                let instance = name.chosenInstance.map { ["--instance", $0] } ?? []
+                let instance = options.chosenInstance.map { ["--instance", $0] } ?? []
                 try? await RemotePorts(connection).run { try await stream(["forward", "--print"] + instance + [lab], $0) }
                 return nil
             }
@@ -140,6 +144,8 @@ struct RemoteCommand {
             if let index = words.lastIndex(of: image) { words[index] = archive }
         }
         let write = CommandContext.current.write
-        return try await stream(words) { write($0 == .standardOutput ? .output : .errors, $1) }
+        return try await stream(words, alsoReading: words.filter { $0.hasPrefix(archives.path) }) {
+            write($0 == .standardOutput ? .output : .errors, $1)
+        }
     }
 }

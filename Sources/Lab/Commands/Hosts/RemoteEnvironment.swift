@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
-import LabCore
+import LabFile
+import LabHosts
 import Processes
 
 /// Lets programs on this computer reach machines of another one: their addresses lead through the connection, and their keys come here.

@@ -1,5 +1,5 @@
 import Foundation
-import LabCore
+import LabHosts
 
 /// The labs on other computers: those of `lab host`, and all with a lab from here.
 enum RemoteLabList {

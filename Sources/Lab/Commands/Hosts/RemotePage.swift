@@ -1,5 +1,5 @@
 import Foundation
-import LabCore
+import LabHosts
 import Processes
 
 /// Shows the page of a lab on another computer here, through the connection to it.

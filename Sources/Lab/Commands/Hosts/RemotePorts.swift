@@ -1,5 +1,5 @@
 import Foundation
-import LabCore
+import LabHosts
 import Processes
 import Synchronization
 

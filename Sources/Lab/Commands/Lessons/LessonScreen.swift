@@ -135,10 +135,10 @@ struct LessonScreen {
 
     // MARK: Drawing
 
-    private func page() -> LessonPage {
+    private func page() -> LessonLayout {
         mode == .overview
-            ? LessonPage(overview: view, width: Terminal.width, phrases: phrases)
-            : LessonPage(view, width: Terminal.width, place: view.place ?? .host, phrases: phrases)
+            ? LessonLayout(overview: view, width: Terminal.width, phrases: phrases)
+            : LessonLayout(view, width: Terminal.width, place: view.place ?? .host, phrases: phrases)
     }
 
     private mutating func draw() {
@@ -152,7 +152,7 @@ struct LessonScreen {
         Terminal.write("\u{1B}[?25l\u{1B}[H\(text)\u{1B}[K", to: .output)
     }
 
-    private func footer(of page: LessonPage, isCut: Bool) -> String {
+    private func footer(of page: LessonLayout, isCut: Bool) -> String {
         let width = Terminal.width
         if mode == .undo {
             var choices = view.current == nil ? [] : [phrases.thisExercise]

@@ -1,5 +1,6 @@
 import Foundation
 import LabCore
+import LabFile
 import Processes
 
 /// The terminal of a lesson: tmux with a window for each machine, and the lesson above the shell of the window in use.

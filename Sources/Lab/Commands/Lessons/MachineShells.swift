@@ -1,5 +1,6 @@
 import Foundation
 import LabCore
+import LabFile
 
 /// Commands that open shells on the machines of a lab, for terminals that stay open.
 struct MachineShells {

@@ -20,6 +20,10 @@ struct CreateCheckpoint: LabVerb {
     @Argument(help: "Optional lab, then the name of the new checkpoint.")
     var names: [String]
 
+    var remote: RemoteUse {
+        .init(lab: LabOptions.split(names, least: 1).lab, placement: .existing, reads: [], writes: [], relay: .output)
+    }
+
     func validate() throws { _ = try LabOptions.splitCheckpoint(names, command: "checkpoint") }
 
     func run() async throws {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import LabCore
+import LabFile
 
 struct Demote: LabVerb {
     static let configuration = CommandConfiguration(
@@ -10,6 +11,10 @@ struct Demote: LabVerb {
 
     @Argument(help: "Optional lab, then the machine, or several separated by commas.")
     var names: [String]
+
+    var remote: RemoteUse {
+        .init(lab: LabOptions.split(names, least: 1).lab, placement: .existing, reads: [], writes: [], relay: .output)
+    }
 
     func run() async throws { try await RoleVerb.run(names, options, to: .worker) }
 }

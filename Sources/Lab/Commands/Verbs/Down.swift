@@ -12,6 +12,8 @@ struct Down: LabVerb {
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
+    var remote: RemoteUse { .init(lab: lab, placement: .removing, reads: [], writes: [], relay: .output) }
+
     func run() async throws {
         defer { options.removeUnusedInstance() }
         let name = try self.name()

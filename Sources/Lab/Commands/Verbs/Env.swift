@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
 
 struct Env: LabVerb {
     static let configuration = CommandConfiguration(
@@ -14,6 +15,8 @@ struct Env: LabVerb {
 
     @Argument(help: "Lab file, or name of a lab that is up.")
     var lab: String?
+
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .environment) }
 
     func run() async throws {
         let workspace = try await options.workspace(lab)

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
 
 struct Exec: LabVerb {
     static let configuration = CommandConfiguration(
@@ -23,6 +24,8 @@ struct Exec: LabVerb {
 
     @Argument(parsing: .postTerminator, help: "The command, run by the login shell of the machine.")
     var command: [String] = []
+
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .shell) }
 
     func validate() throws {
         if command.isEmpty { throw ValidationError("No command given: lab exec [<lab>] [--on <machines>] -- <command> ...") }

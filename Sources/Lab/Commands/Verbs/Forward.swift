@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
 
 struct Forward: LabVerb {
     static let configuration = CommandConfiguration(
@@ -15,6 +16,8 @@ struct Forward: LabVerb {
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
+
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .ports) }
 
     func run() async throws {
         let workspace = try await options.workspace(lab)

@@ -20,6 +20,8 @@ struct Graph: LabVerb {
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [output], relay: .output) }
+
     func run() async throws {
         let found = try options.find(lab)
         let isUp = try options.store.load(found.topology.name) != nil

@@ -1,5 +1,5 @@
 import ArgumentParser
-import LabCore
+import LabFile
 
 struct Heal: LabVerb {
     static let configuration = CommandConfiguration(
@@ -16,9 +16,11 @@ struct Heal: LabVerb {
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
+
     func run() async throws {
         let lab = try await options.workspace(lab)
-        var fault = Fault(.heal, try on.map { try MachineSelection($0).machines(of: lab.topology) } ?? [])
+        var fault = try Fault(.heal, on.map { try MachineSelection($0).machines(of: lab.topology) } ?? [])
         fault.name = name
         try await fault.apply(to: lab)
     }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
 import MachineCore
 
 struct Learn: LabVerb {
@@ -28,6 +29,12 @@ struct Learn: LabVerb {
 
     @Argument(help: "Name of a lesson, or a lab file with texts.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
+
+    var remote: RemoteUse {
+        .init(
+            lab: lab, placement: lab == nil ? .existing : .creating, reads: browser.files, writes: [],
+            relay: page ? browser.relay : .output)
+    }
 
     func run() async throws {
         guard let lab else { return try list() }

@@ -13,6 +13,8 @@ struct List: LabVerb {
     @Flag(name: [.short, .long], help: "Print only the names.")
     var quiet = false
 
+    var remote: RemoteUse { .init(lab: nil, placement: .here, reads: [], writes: [], relay: .output) }
+
     func run() async throws {
         let others = try await RemoteLabList.gather(options)
         defer { others.errors.forEach { Terminal.printError($0) } }

@@ -14,6 +14,8 @@ struct Load: LabVerb {
     @Argument(help: "Images of the local Docker or Podman, or archives of docker save.", completion: .file(extensions: ["tar"]))
     var images: [String]
 
+    var remote: RemoteUse { .init(lab: nil, placement: .here, reads: images, writes: [], relay: .images(images)) }
+
     func run() async throws {
         let progress = ProgressPrinter(file: "")
         defer { progress.finish() }

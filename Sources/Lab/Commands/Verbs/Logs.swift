@@ -19,6 +19,8 @@ struct Logs: LabVerb {
     @Argument(help: "Lab file, or name of a lab that is up.")
     var lab: String?
 
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
+
     func validate() throws {
         guard (0...1_000_000).contains(lines) else {
             throw ValidationError("--lines must be between 0 and 1000000, not \(lines)")

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Foundation
-import LabCore
+import LabFile
 
 struct Open: LabVerb {
     static let configuration = CommandConfiguration(
@@ -18,6 +18,8 @@ struct Open: LabVerb {
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
+
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: page.files, writes: [], relay: page.relay) }
 
     func run() async throws {
         let workspace = try await options.workspace(lab)

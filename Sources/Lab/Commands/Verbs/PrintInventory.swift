@@ -1,5 +1,6 @@
 import ArgumentParser
 import LabCore
+import LabFile
 
 struct PrintInventory: LabVerb {
     static let configuration = CommandConfiguration(
@@ -13,6 +14,8 @@ struct PrintInventory: LabVerb {
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
+
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
 
     func run() async throws {
         let workspace = try await options.workspace(lab)

@@ -1,5 +1,4 @@
 import ArgumentParser
-import LabCore
 
 struct Promote: LabVerb {
     static let configuration = CommandConfiguration(
@@ -10,6 +9,10 @@ struct Promote: LabVerb {
 
     @Argument(help: "Optional lab, then the machine, or several separated by commas.")
     var names: [String]
+
+    var remote: RemoteUse {
+        .init(lab: LabOptions.split(names, least: 1).lab, placement: .existing, reads: [], writes: [], relay: .output)
+    }
 
     func run() async throws { try await RoleVerb.run(names, options, to: .manager) }
 }

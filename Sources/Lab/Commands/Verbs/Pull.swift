@@ -15,6 +15,8 @@ struct Pull: LabVerb {
     @Argument(help: "Lab or lesson.", completion: .file(extensions: ["yaml", "yml", "md"]))
     var lab: String?
 
+    var remote: RemoteUse { .init(lab: lab, placement: .borrowing, reads: [], writes: [], relay: .output) }
+
     func run() async throws {
         defer { options.removeUnusedInstance() }
         try await options.withLockedLab(lab, up: up) { workspace, progress in

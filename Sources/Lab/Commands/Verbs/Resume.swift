@@ -14,6 +14,8 @@ struct Resume: LabVerb {
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
+
     func run() async throws {
         try await options.withLockedLab(lab) { workspace in
             let outcome = try await LabSuspension(workspace, timeout: recovery.timeout).resume()

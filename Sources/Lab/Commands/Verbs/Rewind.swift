@@ -15,6 +15,10 @@ struct Rewind: LabVerb {
     @Argument(help: "Optional lab, then the checkpoint.")
     var names: [String]
 
+    var remote: RemoteUse {
+        .init(lab: LabOptions.split(names, least: 1).lab, placement: .existing, reads: [], writes: [], relay: .output)
+    }
+
     func validate() throws { _ = try LabOptions.splitCheckpoint(names, command: "rewind") }
 
     func run() async throws {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
 import Synchronization
 
 struct Run: LabVerb {
@@ -66,6 +67,8 @@ struct Run: LabVerb {
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
+
+    var remote: RemoteUse { .init(lab: lab, placement: .creating, reads: each, writes: [junit, artifacts], relay: .output) }
 
     mutating func validate() throws {
         if let step, (try? Pattern(step)) == nil { throw ValidationError("--step: \"\(step)\" is not a regular expression") }

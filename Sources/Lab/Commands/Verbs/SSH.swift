@@ -1,6 +1,6 @@
 import ArgumentParser
 import Foundation
-import LabCore
+import LabFile
 
 struct SSH: LabVerb {
     static let configuration = CommandConfiguration(
@@ -21,6 +21,10 @@ struct SSH: LabVerb {
 
     @Argument(parsing: .postTerminator, help: "The command to run instead of a shell.")
     var command: [String] = []
+
+    var remote: RemoteUse {
+        .init(lab: machine == nil ? nil : labOrMachine, placement: .existing, reads: [], writes: [], relay: .shell)
+    }
 
     func run() async throws {
         let (lab, name) = machine.map { (labOrMachine, $0) } ?? (nil, labOrMachine)

@@ -1,5 +1,5 @@
 import ArgumentParser
-import LabCore
+import LabFile
 
 struct SSHConfiguration: LabVerb {
     static let configuration = CommandConfiguration(
@@ -13,6 +13,8 @@ struct SSHConfiguration: LabVerb {
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
+
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .sshConfiguration) }
 
     func run() async throws {
         let workspace = try await options.workspace(lab)

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
 
 struct Status: LabVerb {
     enum Format: String, ExpressibleByArgument, CaseIterable { case table, json }
@@ -14,6 +15,8 @@ struct Status: LabVerb {
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
+
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
 
     func run() async throws {
         let workspace = try await options.workspace(lab)
@@ -61,7 +64,7 @@ struct StatusRow: Encodable {
 
     static let headings = [["MACHINE", "STATE", "ADDRESS", "ROLE", "SWARM", "NODE", "AVAILABILITY"]]
 
-    init(_ machine: LabSnapshot.Machine, faults: [FaultList.Entry] = []) {
+    init(_ machine: LabSnapshot.Machine, faults: [ActiveFault] = []) {
         self.machine = machine.name
         state = machine.machine?.stateName ?? "Not created"
         address = machine.machine?.address ?? ""

@@ -11,6 +11,8 @@ struct Suspend: LabVerb {
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
+
     func run() async throws {
         try await options.withLockedLab(lab) { workspace in
             let outcome = try await LabSuspension(workspace).suspend()

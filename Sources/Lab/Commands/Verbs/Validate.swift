@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
 
 struct Validate: AsyncParsableCommand {
     static let configuration = CommandConfiguration(abstract: "Check a lab file and report errors with line and column.")
@@ -19,7 +20,7 @@ struct Validate: AsyncParsableCommand {
             throw ExitCode(1)
         }
         let shown = found.file.shownPath
-        for warning in found.warnings { Terminal.print(warning.text(file: shown)) }
+        for warning in (found.warnings + found.topology.lostValues).sorted() { Terminal.print(warning.text(file: shown)) }
         let topology = found.topology
         let roles = [(topology.managers.count, "manager"), (topology.workers.count, "worker")]
             .filter { $0.0 > 0 }.map { "\($0.0) \($0.1)\($0.0 == 1 ? "" : "s")" }

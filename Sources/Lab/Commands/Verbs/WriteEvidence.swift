@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
 
 struct WriteEvidence: LabVerb {
     static let configuration = CommandConfiguration(
@@ -28,6 +29,8 @@ struct WriteEvidence: LabVerb {
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
+
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [artifacts], relay: .output) }
 
     func run() async throws {
         let start = Date() - (since?.duration ?? .seconds(600)).seconds

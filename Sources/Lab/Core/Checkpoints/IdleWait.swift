@@ -1,4 +1,4 @@
-import Foundation
+import Processes
 
 /// Waits until machines have nothing to do. After a start, engines and nodes still work for a while, and a checkpoint during this time would
 /// repeat that work after each rewind.
@@ -13,14 +13,5 @@ struct IdleWait: Sendable {
         }
     }
 
-    /// Compares the processor times in proc_stat(5).
-    static let script = """
-        sample() { read -r _ user nice system idle _ </proc/stat; busy=$((user + nice + system)); }
-        sample; seconds=0
-        while [ $seconds -lt 15 ]; do
-            before=$busy idle_before=$idle seconds=$((seconds + 1))
-            sleep 1; sample
-            [ $((idle - idle_before)) -lt $((3 * (busy - before))) ] || exit 0
-        done
-        """
+    static let script = ShellScript(PackageResources.wait_until_idle_sh).text
 }

@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// Creates, lists, removes and returns to checkpoints of a lab. The lab's state records every checkpoint before it is created
 /// and until it is removed, so that the next command can clean up after an interruption.

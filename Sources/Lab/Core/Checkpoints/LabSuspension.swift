@@ -1,3 +1,5 @@
+import LabFile
+
 /// Suspends a lab to disk and resumes it.
 public struct LabSuspension: Sendable {
     public struct Outcome: Sendable, Equatable {

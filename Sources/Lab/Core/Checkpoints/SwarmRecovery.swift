@@ -1,4 +1,5 @@
 import DockerAPI
+import LabFile
 
 /// Waits until a swarm has recovered from a rewind or a suspension.
 struct SwarmRecovery: Sendable {

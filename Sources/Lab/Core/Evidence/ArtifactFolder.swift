@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// The folder of one failure.
 enum ArtifactFolder {

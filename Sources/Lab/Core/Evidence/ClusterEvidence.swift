@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// Writes what the machines of a lab know: their journals, the swarm, and a picture.
 struct ClusterEvidence: Sendable {

@@ -1,5 +1,6 @@
 import Foundation
 import IPAddresses
+import LabFile
 import Synchronization
 
 /// The faults in force in a lab, in `<store>/labs/NAME.faults`. The machines themselves end them in time, whatever happens to this program.
@@ -7,22 +8,17 @@ import Synchronization
 /// Each machine receives its whole state, which follows from this list, so a change never depends on the former state. Connections to this
 /// computer are not affected: `lab` reaches the machines during all faults.
 public struct FaultList: Sendable {
-    public struct Entry: Codable, Sendable, Equatable {
-        public var fault: Fault
-        public var end: Date
-    }
-
     let lab: Workspace
 
     public init(_ lab: Workspace) { self.lab = lab }
 
     /// The faults in force, in the order in which they began.
-    public func all(now: Date = Date()) -> [Entry] {
+    public func all(now: Date = Date()) -> [ActiveFault] {
         guard let data = try? Data(contentsOf: lab.store.faultFile(lab.name)) else { return [] }
-        return ((try? JSONDecoder().decode([Entry].self, from: data)) ?? []).filter { $0.end > now }
+        return ((try? JSONDecoder().decode([ActiveFault].self, from: data)) ?? []).filter { $0.end > now }
     }
 
-    private func save(_ entries: [Entry]) throws {
+    private func save(_ entries: [ActiveFault]) throws {
         try JSONEncoder().encode(entries).write(to: lab.store.faultFile(lab.name), options: .atomic)
     }
 
@@ -41,7 +37,7 @@ public struct FaultList: Sendable {
                 let needs = FaultProgram.needs(fault, on: name)
                 return needs.isEmpty ? nil : (["check"] + needs, nil)
             }
-            try save(all() + [Entry(fault: fault, end: Date() + fault.time.seconds)])
+            try save(all() + [ActiveFault(fault: fault, end: Date() + fault.time.seconds)])
             try await update(affected)
         }
     }
@@ -60,10 +56,10 @@ public struct FaultList: Sendable {
     public func heal(_ machines: [String] = [], named name: String? = nil) async throws {
         try await exclusively {
             let before = all()
-            let after = before.compactMap { entry -> Entry? in
+            let after = before.compactMap { entry -> ActiveFault? in
                 guard name == nil || entry.fault.name == name else { return entry }
                 guard !machines.isEmpty, let rest = entry.fault.without(machines, among: names) else { return nil }
-                return Entry(fault: rest, end: entry.end)
+                return ActiveFault(fault: rest, end: entry.end)
             }
             try save(after)
             // Without a name, also machines that have faults which the list has lost.
@@ -80,11 +76,11 @@ public struct FaultList: Sendable {
     }
 
     /// Continues the faults that machines had when they were saved, for the rest of their time.
-    func restore(_ entries: [Entry], savedAt time: Date) async throws {
+    func restore(_ entries: [ActiveFault], savedAt time: Date) async throws {
         guard !entries.isEmpty || !all().isEmpty else { return }
         let pause = Date().timeIntervalSince(time)
         try await exclusively {
-            try save(entries.map { Entry(fault: $0.fault, end: $0.end + pause) })
+            try save(entries.map { ActiveFault(fault: $0.fault, end: $0.end + pause) })
             // The host has corrected the clocks.
             try await update(Set(entries.flatMap { $0.fault.machines + $0.fault.ends(among: names) }))
         }
@@ -93,19 +89,9 @@ public struct FaultList: Sendable {
     /// Runs `body` when no other program changes the list, or the machines' state.
     private func exclusively(_ body: () async throws -> Void) async throws {
         _ = try lab.store.loadUp(lab.name)
-        let lock = try await waitForLock()
+        let lock = try await LabLock.waiting(limit: .seconds(300), for: { try lab.store.lockFaults(lab.name) })
         defer { lock.release() }
         try await body()
-    }
-
-    private func waitForLock() async throws -> LabLock {
-        let deadline = SuspendingClock.now + .seconds(300)
-        while true {
-            do { return try lab.store.lockFaults(lab.name) } catch {
-                guard SuspendingClock.now < deadline else { throw error }
-                try await Task.sleep(for: .milliseconds(50))
-            }
-        }
     }
 
     // MARK: Machines
@@ -140,8 +126,11 @@ public struct FaultList: Sendable {
         try await forEachConcurrently(running, limit: 8) { name in
             guard let (words, plan) = job(name) else { return }
             do {
-                let problem = try await FaultProgram.run(words, plan, on: name, of: fleet)
-                if let problem { failures.add(problem, name) }
+                let result = try await fleet.run(
+                    FaultProgram.command(words), on: name, input: Data(FaultProgram.text(plan).utf8), timeout: .seconds(120),
+                    output: { _, _ in })
+                let reason = result.errorText.trimmed
+                if !result.succeeded { failures.add(reason.isEmpty ? "\(words[0]) ended with \(result.status)" : reason, name) }
             } catch {
                 try Task.checkCancellation()
                 failures.add("\(error)", name)
@@ -165,29 +154,20 @@ private final class FailuresByReason: Sendable {
 }
 
 extension Fault {
-    /// True if the fault concerns packets between machines.
-    var affectsConnections: Bool { verb == .cut || !link.isPerfect }
-
-    /// The machines at the other end of the affected connections.
-    func ends(among all: [String]) -> [String] {
-        guard affectsConnections else { return [] }
-        guard others.isEmpty else { return others }
-        let rest = all.filter { !machines.contains($0) }
-        // Machines that are cut off together still reach each other.
-        return verb == .cut && !rest.isEmpty ? rest : all
-    }
-
-    /// Returns the fault as it remains when some machines are healed; nil if nothing remains.
-    func without(_ healed: [String], among all: [String]) -> Fault? {
-        var rest = self
-        rest.machines.removeAll(where: healed.contains)
-        guard !rest.machines.isEmpty else { return nil }
-        let ends = ends(among: all)
-        guard ends.contains(where: healed.contains) else { return rest }
-        rest.others = ends.filter { !healed.contains($0) }
-        if !rest.others.isEmpty { return rest }
-        // Only the disk is left.
-        rest.link = LinkQuality()
-        return diskRate == nil ? nil : rest
+    /// Lets machines, processes, connections, disks or clocks fail, or repairs them.
+    public func apply(to lab: Workspace) async throws {
+        for name in machines { lab.events(.machine(name, verb.rawValue)) }
+        let list = FaultList(lab)
+        switch kind.action {
+        case .kill(let process): return try await list.kill(process, on: machines)
+        case .begin: return try await list.begin(self)
+        case .heal: return try await list.heal(machines, named: name)
+        case .powerOff: for name in machines { try await lab.fleet.kill(name) }
+        case .shutDown: for name in machines { try await lab.fleet.stop(name) }
+        case .start:
+            for name in machines { try await lab.fleet.start(name) }
+            try await list.renew(machines)
+        }
+        await DockerContext.update(for: lab)
     }
 }

@@ -8,7 +8,7 @@ public typealias OutputHandler = @Sendable (Processes.OutputStream, Data) -> Voi
 /// Exit status (128 + N after signal N) and output of a command.
 public typealias CommandResult = Processes.CommandResult
 
-/// Creates and controls the machines of labs. `VirtualMachineFleet` uses libvirt; tests use machines in memory.
+/// Creates and controls the machines of labs. `LibvirtFleet` uses libvirt; tests use machines in memory.
 ///
 /// All operations may run concurrently on different machines. Errors have descriptions for users: what failed, why and what to
 /// do next.

@@ -1,4 +1,5 @@
 import DockerAPI
+import LabFile
 
 /// The swarm requests of one machine's Docker Engine API. Errors carry the engine's own message.
 public protocol SwarmClient: Sendable {

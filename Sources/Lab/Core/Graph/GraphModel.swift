@@ -1,4 +1,5 @@
 import DockerAPI
+import LabFile
 
 /// The content of a lab's diagram, independent of the output format.
 struct GraphModel {

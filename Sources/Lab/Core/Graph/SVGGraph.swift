@@ -1,3 +1,5 @@
+import LabFile
+
 /// A lab as an SVG image: managers, workers and their tasks, with a list of services below.
 public struct SVGGraph {
     private let model: GraphModel
@@ -198,5 +200,5 @@ public struct SVGGraph {
         return text.count <= room ? text : text.prefix(room - 1) + "…"
     }
 
-    private static func escaped(_ text: String) -> String { JUnit.escaped(text) }
+    private static func escaped(_ text: String) -> String { text.xmlEscaped }
 }

@@ -1,3 +1,5 @@
+import LabFile
+
 /// Finds the images that a lab's commands and texts name.
 enum ImageReferences {
     /// Options of `docker run` and `docker service create` without a value. All others take the next word.

@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 import MachineCore
 import Processes
 
@@ -39,7 +40,7 @@ public actor LessonGuide {
     }
     private var running: [Work: Task<Void, Never>] = [:]
     private var saving: Task<Void, Never>?
-    private var isResting = false
+    private var isPaused = false
 
     private var steps: [Step] { lab.topology.steps }
     /// The number of the current step, starting at 1.
@@ -87,9 +88,9 @@ public actor LessonGuide {
     }
 
     /// Stops or continues to examine the machines, for example while no learner is there.
-    public func rest(_ isResting: Bool) {
-        self.isResting = isResting
-        if !isResting { wake() }
+    public func setPaused(_ isPaused: Bool) {
+        self.isPaused = isPaused
+        if !isPaused { wake() }
     }
 
     /// Obeys a command as soon as possible.
@@ -148,7 +149,7 @@ public actor LessonGuide {
         while self.number == number {
             try Task.checkCancellation()
             var pause = Duration.seconds(3600)
-            if !exercise.checks.isEmpty, !isResting {
+            if !exercise.checks.isEmpty, !isPaused {
                 let start = SuspendingClock.now
                 let (runner, before) = (runner, values)
                 let state = try await interruptibly(.probing) {
@@ -443,18 +444,6 @@ extension StepResult {
         case .failed(let mismatches):
             (mismatches.map(\.description) + [outputExcerpt(lines: 5, characters: 500)]).joined(separator: "\n")
         case .error(let reason), .skipped(let reason): reason
-        }
-    }
-}
-
-extension Workspace {
-    /// Locks the lab as soon as no other command uses it.
-    public func waitForLock() async throws -> LabLock {
-        while true {
-            do { return try store.lock(name) } catch let error as LabError {
-                events(.note(error.description))
-                try await Task.sleep(for: .milliseconds(500))
-            }
         }
     }
 }

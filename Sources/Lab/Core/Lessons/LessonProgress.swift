@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// A learner's position in a lesson, in `<store>/labs/NAME.lesson`. It ends with the lab.
 public struct LessonProgress: Codable, Sendable, Equatable {
@@ -30,7 +31,7 @@ extension LabStore {
     }
 
     /// Replaces the file atomically. Does nothing if the lab is not up.
-    func save(_ progress: LessonProgress, of lab: String) throws {
+    package func save(_ progress: LessonProgress, of lab: String) throws {
         guard try load(lab) != nil else { return }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys]

@@ -1,6 +1,10 @@
+import LabFile
+
 /// Returns the machines of a lesson to the start of a step.
-struct LessonUndo {
+package struct LessonUndo {
     let lab: Workspace
+
+    package init(lab: Workspace) { self.lab = lab }
 
     /// Returns to the nearest earlier checkpoint and repeats the steps since then. Without one, creates all machines again and repeats all
     /// steps. This works whatever the learner has done to the machines.
@@ -44,12 +48,12 @@ struct LessonUndo {
     /// Keeps the first checkpoint of a lesson and the two newest, because each takes as much room as the machines' memory.
     func removeOldCheckpoints() async throws {
         let checkpoints = LabCheckpoints(lab)
-        let own = try checkpoints.all().filter { Checkpoint.isStepName($0.name) }
+        let own = try checkpoints.all().filter { Names.isStepCheckpoint($0.name) }
             .sorted { ($0.progress?.step ?? 0) < ($1.progress?.step ?? 0) }
         for checkpoint in own.dropFirst().dropLast(2) { try await checkpoints.remove(checkpoint.name) }
     }
 
-    func createAgain() async throws {
+    package func createAgain() async throws {
         let lab = lab
         // They belong to the old machines.
         let checkpoints = LabCheckpoints(lab)
@@ -61,7 +65,7 @@ struct LessonUndo {
         _ = try await LabUp(lab).run()
     }
 
-    func repeatSteps(
+    package func repeatSteps(
         after position: Checkpoint.Progress, until number: Int
     ) async throws -> (Checkpoint.Progress, HostSession) {
         let session = try HostSession(of: lab, content: position.session)

@@ -1,3 +1,5 @@
+import LabFile
+
 /// The state of a lesson, for user interfaces.
 public struct LessonView: Sendable, Equatable {
     public enum Phase: Sendable, Equatable {

@@ -1,5 +1,6 @@
 import Crypto
 import Foundation
+import LabFile
 
 /// The lab in the list of `docker context ls`. With `docker --context lab-NAME`, the client reaches a manager at its current address.
 ///

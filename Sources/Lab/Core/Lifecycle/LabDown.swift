@@ -1,3 +1,5 @@
+import LabFile
+
 /// Removes a lab: its machines, checkpoints and state.
 public struct LabDown: Sendable {
     let name: String

@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// Runs the steps of a lab. Brings the lab up first if necessary, and takes it down afterwards unless it was up before.
 public struct LabRun: Sendable {
@@ -112,7 +113,7 @@ public struct LabRun: Sendable {
     /// Removes the checkpoints of an earlier run, because this run starts from a different state.
     private func removeStepCheckpoints() async throws {
         let checkpoints = LabCheckpoints(lab)
-        for checkpoint in try checkpoints.all() where Checkpoint.isStepName(checkpoint.name) {
+        for checkpoint in try checkpoints.all() where Names.isStepCheckpoint(checkpoint.name) {
             try await checkpoints.remove(checkpoint.name)
         }
     }

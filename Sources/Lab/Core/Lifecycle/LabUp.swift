@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 import Synchronization
 
 /// Brings a lab up: creates, starts or resumes its machines and forms the swarm. Machines and nodes that match the lab file

@@ -1,5 +1,7 @@
 import Foundation
+import LabFile
 import MachineCore
+import Processes
 
 /// Lets the machines of a lab log in to each other with `ssh NAME`.
 ///
@@ -106,19 +108,8 @@ struct PeerLogins: Sendable {
 
     private static let keyPath = "/etc/ssh/lab_key"
 
-    /// A script for root. `docker-machine` writes the first file of authorized keys, and users may do so, too.
     private static func script(_ record: Record, _ settings: String) -> String {
-        func put(_ text: String, _ path: String, _ mode: String) -> String {
-            "put \(mode) \(path) \(Data(text.utf8).base64EncodedString())\n"
-        }
-        return """
-            set -eu
-            umask 077
-            put() { printf %s "$3" | base64 -d > "$2.new"; chown docker:docker "$2.new"; chmod "$1" "$2.new"; mv -f "$2.new" "$2"; }
-            mkdir -p /etc/ssh/ssh_config.d
-
-            """ + put(record.privateKey, keyPath, "600") + put(record.publicKey, "/home/docker/.ssh/authorized_keys2", "600")
-                + put(settings, "/etc/ssh/ssh_config.d/lab.conf", "644")
-                + "chown root:root /etc/ssh/ssh_config.d/lab.conf\n"
+        let files = [record.privateKey, record.publicKey, settings].map { Data($0.utf8).base64EncodedString() }
+        return ShellScript(PackageResources.peer_logins_sh).text(with: [keyPath] + files)
     }
 }

@@ -1,6 +1,7 @@
 import DockerAPI
 import DockerAPIClient
 import Foundation
+import LabFile
 
 /// Forms the swarm of a lab, or repairs one that differs from the lab file.
 struct SwarmFormation: Sendable {
@@ -22,14 +23,14 @@ struct SwarmFormation: Sendable {
 
     /// The pauses between requests. They grow, because most changes take less than a second.
     private struct Pauses {
-        let longest: Duration
+        let limit: Duration
         private var next = Duration.milliseconds(50)
 
-        init(longest: Duration) { self.longest = longest }
+        init(limit: Duration) { self.limit = limit }
 
         mutating func wait() async throws {
-            try await Task.sleep(for: min(next, longest))
-            next = min(next * 2, longest)
+            try await Task.sleep(for: min(next, limit))
+            next = min(next * 2, limit)
         }
     }
 
@@ -80,7 +81,7 @@ struct SwarmFormation: Sendable {
     /// Waits for an election if the managers have just started.
     private func inspectMembersWithManager() async throws -> [Member] {
         let deadline = SuspendingClock.now + min(timeout, electionTime)
-        var pauses = Pauses(longest: pause)
+        var pauses = Pauses(limit: pause)
         while true {
             let members = try await inspectMembers()
             let isMember = members.contains { $0.machine.role == .manager && $0.info.localNodeState == "active" }
@@ -110,7 +111,7 @@ struct SwarmFormation: Sendable {
     /// Waits until an engine that has just started knows its swarm state.
     private func settledInfo(_ control: any SwarmClient, _ name: String) async throws -> SwarmInfo {
         let deadline = SuspendingClock.now + min(timeout, .seconds(60))
-        var pauses = Pauses(longest: pause)
+        var pauses = Pauses(limit: pause)
         while true {
             let info = try await control.info()
             let isWaiting =
@@ -159,8 +160,8 @@ struct SwarmFormation: Sendable {
             let member = members[index]
             let state = member.info.localNodeState
             guard state != "inactive" else { continue }
-            let isStranger = member.info.cluster.map { $0.id != swarm } ?? !known.contains(member.info.nodeID)
-            guard isStranger || state == "locked" || state == "error" else { continue }
+            let isForeign = member.info.cluster.map { $0.id != swarm } ?? !known.contains(member.info.nodeID)
+            guard isForeign || state == "locked" || state == "error" else { continue }
             lab.events(.machine(member.machine.name, "leaving another swarm"))
             try await member.control.leave(force: true)
             members[index].info = SwarmInfo(localNodeState: "inactive")
@@ -219,7 +220,7 @@ struct SwarmFormation: Sendable {
         var changes: [String] = []
         let deadline = SuspendingClock.now + timeout
         var announced = ""
-        var pauses = Pauses(longest: pause)
+        var pauses = Pauses(limit: pause)
         while true {
             let nodes: [SwarmNode]
             do { nodes = try await leader.control.nodes() } catch let error as EngineUnreachable {

@@ -1,4 +1,6 @@
 import Foundation
+import LabFile
+import MachineCore
 
 /// A lab together with its machines and its saved state.
 public struct Workspace: Sendable {
@@ -20,6 +22,28 @@ public struct Workspace: Sendable {
         self.fleet = fleet
         self.store = store
         self.events = events
+    }
+
+    /// Opens a lab as it was created, or as its file describes it.
+    ///
+    /// - Parameters:
+    ///   - orchestrator: replaces that of the lab.
+    ///   - isLight: true if the user asks for light machines.
+    public init(
+        _ found: LabLocator.Found, fleet: any Fleet, store: LabStore, orchestrator: Orchestrator? = nil, isLight: Bool = false,
+        events: @escaping LabEvents = { _ in }
+    ) throws {
+        var topology = found.topology
+        topology.orchestrator = orchestrator ?? LabState.orchestrator(of: topology, store: store)
+        // Another instance probably uses the subnet of the lab file.
+        if store.instance != nil { topology.network = nil }
+        topology.isLight = try isLight || store.load(topology.name)?.isLight ?? false
+        self.init(topology: topology, file: found.file, source: found.source, fleet: fleet, store: store, events: events)
+    }
+
+    /// Locks the lab as soon as no other command uses it.
+    public func waitForLock() async throws -> LabLock {
+        try await LabLock.waiting(report: { events(.note($0.description)) }, for: { try store.lock(name) })
     }
 
     public var name: String { topology.name }

@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 import Processes
 
 /// An inventory for Ansible and the programs that read the same file.

@@ -1,4 +1,5 @@
 import DockerAPI
+import LabFile
 
 /// The current machines of a lab and its swarm as seen by one manager.
 public struct LabSnapshot: Sendable, Equatable {

@@ -13,7 +13,7 @@ public struct LabWatch: Sendable {
 
     private static let pause = Duration.milliseconds(100)
     /// Swarms without events are read this often, because not every state of a task causes one.
-    private static let longestSilence = Duration.seconds(5)
+    private static let maxSilence = Duration.seconds(5)
     /// The time after a change in which more are likely.
     private static let restlessness = Duration.seconds(2)
 
@@ -24,7 +24,7 @@ public struct LabWatch: Sendable {
         var listeners: [String: Task<Void, Never>] = [:]
         defer { for listener in listeners.values { listener.cancel() } }
         var (lastChange, nextMachines, nextSwarm) = (SuspendingClock.now, SuspendingClock.now, SuspendingClock.now)
-        var restsUntil = SuspendingClock.now
+        var pausedUntil = SuspendingClock.now
         while true {
             let old = view
             if SuspendingClock.now >= nextMachines {
@@ -40,14 +40,14 @@ public struct LabWatch: Sendable {
             for name in running where listeners[name] == nil { listeners[name] = listen(to: name, bell) }
             if view.machines != old.machines { bell.ring() }
             // An emulated manager answers slowly, and needs its processor for other things.
-            if SuspendingClock.now >= restsUntil, bell.hasRung() || SuspendingClock.now >= nextSwarm {
+            if SuspendingClock.now >= pausedUntil, bell.hasRung() || SuspendingClock.now >= nextSwarm {
                 let start = SuspendingClock.now
                 await updateSwarm(&view, running)
                 let rest = (SuspendingClock.now - start) * 5
-                restsUntil = .now + (lab.topology.isLight ? min(rest, Self.pause) : rest)
+                pausedUntil = .now + (lab.topology.isLight ? min(rest, Self.pause) : rest)
                 let isRestless = view.isChanging || start - lastChange < Self.restlessness
                 nextSwarm =
-                    start + (isRestless ? max(.milliseconds(250), (SuspendingClock.now - start) * 10) : Self.longestSilence)
+                    start + (isRestless ? max(.milliseconds(250), (SuspendingClock.now - start) * 10) : Self.maxSilence)
             }
             if view != old {
                 lastChange = .now

@@ -1,5 +1,6 @@
 import DockerAPI
 import Foundation
+import LabFile
 
 /// The state of a lab for people who watch it: also tasks that have failed or wait for a node.
 public struct LiveLab: Sendable, Equatable {

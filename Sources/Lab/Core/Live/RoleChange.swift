@@ -1,3 +1,5 @@
+import LabFile
+
 /// Promotes or demotes machines.
 public struct RoleChange: Sendable {
     let lab: Workspace

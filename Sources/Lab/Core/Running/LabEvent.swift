@@ -1,3 +1,5 @@
+import LabFile
+
 /// Progress of a lab command.
 public enum LabEvent: Sendable, Equatable {
     /// A message about the whole lab.

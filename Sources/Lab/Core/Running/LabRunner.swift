@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// Runs the steps of a lab that is up.
 public struct LabRunner: Sendable {

@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// Finds the scripts of `lab run --each`.
 public enum ScriptSelection {

@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 import Processes
 
 /// The state of a lab after its steps, from which each script starts.

@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// The result of one step.
 public struct StepResult: Sendable, Equatable {

@@ -1,3 +1,5 @@
+import LabFile
+
 /// A check that does not hold, and why.
 struct UnmetCheck: Sendable {
     var check: Check

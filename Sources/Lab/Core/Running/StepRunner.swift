@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 import Synchronization
 
 /// The reason why a step could not run.
@@ -94,11 +95,9 @@ struct StepRunner: Sendable {
                 try await perform(step, progress, fill, &attempt)
             }
             if step.action.hasOutput, attempt.mismatches.isEmpty {
-                attempt.mismatches = try Checker(fill: fill).mismatches(step.expect, attempt.outcome)
+                attempt.mismatches = try step.expect.mismatches(attempt.outcome, fill)
             }
-            if let http = step.expect.http, attempt.mismatches.isEmpty {
-                attempt.mismatches = try await HTTPChecker(fleet: fleet, fill: fill).mismatches(http)
-            }
+            if attempt.mismatches.isEmpty { attempt.mismatches = try await step.expect.mismatches(fill, running: run) }
             guard attempt.mismatches.isEmpty else { return (attempt, [:]) }
             let found = capture(step, fill, &attempt)
             return (attempt, found)
@@ -152,6 +151,15 @@ struct StepRunner: Sendable {
             return
         }
         attempt.isDone = true
+    }
+
+    private func run(_ probe: Probe) async throws -> Outcome {
+        do {
+            let result = try await fleet.runOnHost(
+                probe.command, directory: FileManager.default.temporaryDirectory, environment: probe.environment, input: nil,
+                timeout: probe.timeout, output: { _, _ in })
+            return Outcome(statuses: [result.status], stdout: result.text, stderr: result.errorText)
+        } catch let error as CommandTimedOut { return Outcome(stderr: "\(error)") }
     }
 
     /// The position of the run after a step.
@@ -222,62 +230,10 @@ struct StepRunner: Sendable {
     private func capture(_ step: Step, _ fill: @escaping Fill, _ attempt: inout Attempt) -> [String: String] {
         var values: [String: String] = [:]
         for capture in step.captures {
-            let text = attempt.outcome.text(capture.from)
-            if let value = value(of: capture.source, in: text, fill), !value.isEmpty {
-                values[capture.variable] = value
-            } else {
-                attempt.mismatches.append(
-                    Mismatch(
-                        expected:
-                            "\(capture.from.rawValue) to contain a value for ${\(capture.variable)} (\(capture.source.description))",
-                        actual: "it does not"))
-            }
+            values[capture.variable] = capture.value(in: attempt.outcome, fill)
+            if values[capture.variable] == nil { attempt.mismatches.append(capture.mismatch) }
         }
         return values
-    }
-
-    private func value(of source: Capture.Source, in text: String, _ fill: @escaping Fill) -> String? {
-        switch source {
-        case .whole: return text.trimmed
-        case .pattern(let pattern): return pattern.firstValue(in: text)
-        case .cell(let conditions, let column):
-            let checker = Checker(fill: fill)
-            guard let table = DockerTable(text, needed: conditions.map(\.column) + [column]) else { return nil }
-            let row = table.rows.first { row in
-                conditions.allSatisfy { (try? checker.holds($0, row, table)) ?? false }
-            }
-            return row.flatMap { table.cell($0, column) }
-        }
-    }
-}
-
-extension Capture.Source {
-    var description: String {
-        switch self {
-        case .whole: "all of it"
-        case .pattern(let pattern): "/\(pattern.text)/"
-        case .cell(let conditions, let column):
-            "column \(column)" + (conditions.isEmpty ? "" : " where \(conditions.map(\.description).joined(separator: " and "))")
-        }
-    }
-}
-
-extension Step {
-    /// All variables in the texts of the step.
-    var references: [String] {
-        var texts = [input ?? ""]
-        if case .run(let command, _) = action { texts.append(command) }
-        if case .type(let commands) = action { texts += commands.map(\.text) }
-        for text in expect.texts { texts += [text.text ?? ""] + text.contains + text.lacks + text.patterns }
-        if let http = expect.http { texts += [http.url] + http.contains + http.patterns }
-        var conditions = expect.table?.has.flatMap { $0.conditions + $0.cells } ?? []
-        for capture in captures {
-            if case .cell(let row, _) = capture.source { conditions += row }
-        }
-        for condition in conditions {
-            if case .text(let text) = condition.value { texts.append(text) }
-        }
-        return texts.flatMap { VariableText($0).references }
     }
 }
 

@@ -1,11 +1,11 @@
 import Foundation
+import LabCompose
+import LabFile
 import Processes
 
 /// Copies folders and files that services mount, because every machine looks for its own.
 struct StackMounts {
-    /// The folder with the copies. Each has the path there that the original has on this computer.
-    static let folder = "/srv/lab"
-    private static let largestArchive = 1 << 30
+    private static let maxArchiveSize = 1 << 30
 
     let lab: Workspace
     let sources: [URL]
@@ -28,7 +28,7 @@ struct StackMounts {
         if !present.isEmpty {
             let names = present.map { ShellWord.quote(String($0.dropFirst())) }.joined(separator: " ")
             let packed = try await onHost(
-                "ulimit -f \(Self.largestArchive / 1024); tar --create --file \(ShellWord.quote(archive.path)) --directory / -- \(names)"
+                "ulimit -f \(Self.maxArchiveSize / 1024); tar --create --file \(ShellWord.quote(archive.path)) --directory / -- \(names)"
             )
             guard packed.succeeded else {
                 throw LabError(
@@ -37,11 +37,11 @@ struct StackMounts {
             }
         }
         // Like `docker compose`, creates folders that do not exist.
-        let targets = paths.map { ShellWord.quote(Self.folder + $0) }.joined(separator: " ")
-        let missing = Set(paths).subtracting(present).sorted().map { ShellWord.quote(Self.folder + $0) }
+        let targets = paths.map { ShellWord.quote(Stack.mountFolder + $0) }.joined(separator: " ")
+        let missing = Set(paths).subtracting(present).sorted().map { ShellWord.quote(Stack.mountFolder + $0) }
         let command =
-            "sudo rm -rf \(targets) && sudo mkdir -p \(([Self.folder] + missing).joined(separator: " "))"
-            + (present.isEmpty ? "" : " && sudo tar --extract --numeric-owner --directory \(Self.folder)")
+            "sudo rm -rf \(targets) && sudo mkdir -p \(([Stack.mountFolder] + missing).joined(separator: " "))"
+            + (present.isEmpty ? "" : " && sudo tar --extract --numeric-owner --directory \(Stack.mountFolder)")
         let machines = try await lab.machines().filter { $0.state == .running }.map(\.name)
         try await forEachConcurrently(machines, limit: 4) { machine in
             let input = present.isEmpty ? "/dev/null" : ShellWord.quote(archive.path)

@@ -43,7 +43,7 @@ private struct ServiceTasks {
     let tasks: [SwarmTask]
 
     /// The number of failures of one replica after which it will probably not start.
-    private static let mostFailures = 3
+    private static let maxFailures = 3
 
     var running: [SwarmTask] { isJob ? [] : current.filter { $0.status.state == "running" } }
     var finished: [SwarmTask] { mayEnd ? tasks.filter { $0.status.state == "complete" } : [] }
@@ -82,7 +82,7 @@ private struct ServiceTasks {
                 replicas == nil ? $0.nodeID : $0.slot?.description
             }
             let isRetried = current.contains { isJob || $0.status.state != "running" || new.contains($0.id) }
-            status.hasFailed = !isRetried || byReplica.values.contains { $0.count >= Self.mostFailures }
+            status.hasFailed = !isRetried || byReplica.values.contains { $0.count >= Self.maxFailures }
             if status.hasFailed { status.running = steady }
         } else {
             let state = current.map(\.status.state).first { isJob || $0 != "running" } ?? "starting"

@@ -1,12 +1,14 @@
 import DockerAPI
 import Foundation
+import LabCompose
+import LabFile
 import Processes
 
 /// Deploys a stack, and waits until all services run or have failed.
 ///
 /// The `docker` client is that of the manager: this computer may have none, or one that reads other files.
 public struct StackTrial: Sendable {
-    let lab: Workspace
+    public let lab: Workspace
     let stack: Stack
     let timeout: Duration
 
@@ -42,11 +44,7 @@ public struct StackTrial: Sendable {
     /// change. Volumes and networks stay.
     public func removeEarlier() async throws {
         let removed = try await onManager(
-            """
-            for kind in service config secret; do
-                docker $kind ls --quiet --filter label=\(Self.label)=\(stack.name) | xargs -r docker $kind rm || exit
-            done
-            """)
+            ShellScript(PackageResources.remove_stack_sh).text(with: ["\(Self.label)=\(stack.name)"]))
         guard removed.succeeded else {
             throw LabError(
                 "cannot remove the earlier stack: \(removed.errorText.trimmed)\nStart anew after \(lab.command("down"))")
@@ -68,16 +66,8 @@ public struct StackTrial: Sendable {
 
     private func deploy() async throws {
         let files = stack.attachments.merging(["stack.yaml": Data(try stack.text().utf8)]) { $1 }
-        // The folder is in memory, so that no secret reaches a disk.
-        let deployed = try await onManager(
-            """
-            set -e
-            folder=$(mktemp -d -p /dev/shm)
-            trap 'rm -r "$folder"' EXIT
-            cd "$folder"
-            \(files.map { "echo '\($1.base64EncodedString())' | base64 -d >\($0)" }.joined(separator: "\n"))
-            docker stack deploy --detach=true --compose-file stack.yaml \(stack.name)
-            """)
+        let arguments = [stack.name] + files.flatMap { [$0, $1.base64EncodedString()] }
+        let deployed = try await onManager(ShellScript(PackageResources.deploy_stack_sh).text(with: arguments))
         guard deployed.succeeded else {
             let hint = "\nIf something is missing in the new swarm: keep the swarm with --keep, create it there, and try again"
             throw LabError(

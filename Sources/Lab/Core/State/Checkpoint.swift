@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// A saved state of all machines of a lab. The fleet stores memory, devices and disks; this is the lab's record of it.
 public struct Checkpoint: Codable, Sendable, Equatable {
@@ -40,7 +41,7 @@ public struct Checkpoint: Codable, Sendable, Equatable {
     /// Nil if there was no swarm with an available manager.
     public var swarm: SwarmHealth?
     /// The faults in force, which are part of the machines' state; nil in checkpoints of older versions.
-    var faults: [FaultList.Entry]?
+    var faults: [ActiveFault]?
     /// The machines that ran, but whose engines did not answer; nil in checkpoints of older versions.
     var unresponsive: [String]?
     /// False while the checkpoint is being created or removed, and after an interruption of either.
@@ -59,9 +60,4 @@ public struct Checkpoint: Codable, Sendable, Equatable {
     }
 
     static func name(beforeStep number: Int) -> String { "step-\(number)" }
-
-    /// True for the names that `lab run --checkpoint-steps` uses.
-    static func isStepName(_ name: String) -> Bool {
-        name.hasPrefix("step-") && name.count > 5 && name.dropFirst(5).allSatisfy { $0.isASCII && $0.isNumber }
-    }
 }

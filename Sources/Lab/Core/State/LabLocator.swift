@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// Finds a lab by its file, by the current folder, or by its name while it is up.
 public struct LabLocator: Sendable {

@@ -1,11 +1,12 @@
 import Foundation
+import LabFile
 
 /// Prevents concurrent commands on the same lab. The kernel releases the lock when the process ends.
 public final class LabLock: Sendable {
     private let descriptor: Int32
     private let path: String
 
-    init(_ file: URL, lab: String) throws {
+    package init(_ file: URL, lab: String) throws {
         path = file.path
         descriptor = try Self.acquire(path, lab)
         // Only for the error message of other processes.
@@ -14,6 +15,25 @@ public final class LabLock: Sendable {
     }
 
     deinit { close(descriptor) }
+
+    /// Takes a lock as soon as its owner releases it.
+    ///
+    /// - Parameters:
+    ///   - limit: the time after which the error of `lock` is thrown; nil for none.
+    ///   - report: receives that error, twice a second.
+    package static func waiting(
+        limit: Duration? = nil, report: (LabError) -> Void = { _ in }, for lock: () throws -> LabLock
+    ) async throws -> LabLock {
+        let start = SuspendingClock.now
+        var attempts = 0
+        while true {
+            do { return try lock() } catch let error as LabError where limit.map({ .now < start + $0 }) ?? true {
+                if attempts.isMultiple(of: 10) { report(error) }
+                attempts += 1
+                try await Task.sleep(for: .milliseconds(50))
+            }
+        }
+    }
 
     /// Releases the lock and removes its file.
     public func release() {

@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 import MachineCore
 
 /// The saved state of a lab that is up, in `<store>/labs/NAME.json`.

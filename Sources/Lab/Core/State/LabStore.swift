@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 import MachineCore
 
 /// Stores the state of all labs that are up, one file each in `<store>/labs`.

@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// A temporary file without a directory entry, so that its content, which may be secret, disappears with this process. Child
 /// processes can open it by its path in `/proc`.

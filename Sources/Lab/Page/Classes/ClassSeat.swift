@@ -1,4 +1,5 @@
 import Foundation
+import LabClasses
 import LabCore
 
 /// One student of a class: the lab, the page, and everybody who looks at it.
@@ -133,8 +134,8 @@ actor ClassSeat {
         workspace.events = { [weak self] event in Task { await self?.note(event) } }
         let lab = ClassLab(workspace)
         self.lab = lab
-        var options = LivePage.Options(language: language, hasLesson: workspace.topology.isLesson, rests: true)
-        options.mostCheckpoints = 6
+        var options = LivePage.Options(language: language, hasLesson: workspace.topology.isLesson, pausesWithoutClients: true)
+        options.maxCheckpoints = 6
         options.beginUndo = { [weak self, queue, number = student.number] in
             await self?.setReturning(true)
             do {

@@ -1,5 +1,7 @@
 import Foundation
+import LabClasses
 import LabCore
+import LabFile
 import NIOCore
 
 /// The students of a class on this host: keeps their labs as the roster wants them, and serves their pages.
@@ -297,7 +299,7 @@ public actor Classroom {
         files.connections = "'self' ws://127.0.0.1:* ws://localhost:*"
         let server = PageServer(
             files: files, isOwnName: Self.isLocal, tls: nil,
-            isFriend: { $0.hasPrefix("http://") && Self.isLocal(String($0.dropFirst(7))) },
+            isAllowedOrigin: { $0.hasPrefix("http://") && Self.isLocal(String($0.dropFirst(7))) },
             serve: { socket in try await PageClient { await self.admitTrainer($0, $1) }.serve(socket) })
         let ready: @Sendable (Int) async throws -> Void = { port in
             await self.announce { $0.localPort = port }

@@ -3,6 +3,7 @@ import LabFakes
 import Testing
 
 @testable import LabCore
+@testable import LabFile
 
 @Suite struct ForeignLessonTests {
     /// Writes files and reads them as a lesson.

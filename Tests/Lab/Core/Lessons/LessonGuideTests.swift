@@ -2,6 +2,7 @@ import LabFakes
 import Testing
 
 @testable import LabCore
+@testable import LabFile
 
 @Suite(.timeLimit(.minutes(2))) struct LessonGuideTests {
     @Test func `the lesson notices what the learner has done`() async throws {

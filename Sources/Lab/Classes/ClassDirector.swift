@@ -1,0 +1,160 @@
+import Foundation
+import LabFile
+import LabHosts
+
+/// Keeps the hosts of a class at what the trainer has planned, and the plan at what the students have reached.
+public struct ClassDirector: Sendable {
+    public struct Report: Sendable {
+        public var host: String
+        /// Nil if the host has not reported anything yet.
+        public var status: ClassStatus?
+        /// Why the host does not answer.
+        public var error: String?
+    }
+
+    /// Shows progress and problems.
+    public typealias Trainer = (tell: @Sendable (String) -> Void, warn: @Sendable (String) -> Void)
+
+    public private(set) var plan: ClassPlan
+    let root: URL
+    let environment: [String: String]
+    let trainer: Trainer
+    private let program: URL
+
+    /// - Parameters:
+    ///   - root: the machine store on this computer.
+    ///   - program: the path of `lab` on this computer.
+    public init(_ plan: ClassPlan, root: URL, program: URL, environment: [String: String], trainer: Trainer) {
+        (self.plan, self.root, self.program, self.environment, self.trainer) = (plan, root, program, environment, trainer)
+    }
+
+    public func host(_ name: String) throws -> ClassHost {
+        guard let host = ClassHost(name, root: root, program: program, environment: environment) else {
+            throw LabError("\"\(name)\" is no host")
+        }
+        return host
+    }
+
+    mutating func save(_ new: ClassPlan) throws {
+        try ClassPlans(root: root).save(new)
+        plan = new
+    }
+
+    /// Asks all hosts, tells them what has changed, and saves the progress of the students.
+    public mutating func update() async throws -> [Report] {
+        let reports = await ask()
+        var new = plan
+        for report in reports {
+            guard let status = report.status, let index = new.hosts.firstIndex(where: { $0.name == report.host }) else {
+                continue
+            }
+            (new.hosts[index].address, new.hosts[index].fingerprint) = (status.address, status.fingerprint)
+            for seat in status.seats where seat.phase == .ready {
+                guard let student = new.students.firstIndex(where: { $0.number == seat.number && $0.host == report.host }) else {
+                    continue
+                }
+                new.students[student].finishedSteps = seat.finishedSteps
+            }
+        }
+        // Students who open the page of another host are sent to their own.
+        let isMoved = new.hosts.map(\.address) != plan.hosts.map(\.address)
+        if new != plan { try save(new) }
+        let outdated = reports.filter { report in
+            guard let status = report.status else { return false }
+            return isMoved
+                || Set(status.seats.map(\.number)) != Set(plan.students.filter { $0.host == report.host }.map(\.number))
+        }
+        if !plan.isEnding, !outdated.isEmpty { await apply(to: outdated.map(\.host)) }
+        return reports
+    }
+
+    /// In the order of the plan.
+    private func ask() async -> [Report] {
+        let names = plan.hosts.map(\.name)
+        let answers = await HostConnection.all(names) { [self] name in
+            let host = try host(name)
+            try await host.connection?.open(asks: false)
+            return try await host.status(of: plan.name)
+        }
+        return zip(names, answers).map { name, answer in
+            switch answer {
+            case .success(let status): Report(host: name, status: status)
+            case .failure(let error): Report(host: name, error: "\(error)")
+            }
+        }
+    }
+
+    /// Tells hosts what to do. Those that do not answer learn it when they are back.
+    ///
+    /// - Returns: the reasons of those that failed.
+    @discardableResult
+    public func apply(to names: [String]? = nil) async -> [String] {
+        var errors: [String] = []
+        for host in plan.hosts where names?.contains(host.name) ?? true {
+            do { try await self.host(host.name).apply(plan.roster(of: host)) } catch { errors.append("\(error)") }
+        }
+        return errors
+    }
+
+    /// Gives the students of a host that has failed new labs on others, at the steps that they had reached.
+    ///
+    /// - Returns: the students, with their new hosts.
+    public mutating func moveStudents(from failed: String) async throws -> [ClassPlan.Student] {
+        guard plan.hosts.contains(where: { $0.name == failed }) else {
+            throw LabError("\(failed) is no host of the class; it has \(plan.hosts.map(\.name).joined(separator: ", "))")
+        }
+        let alive = try await update().filter { $0.error == nil }.map(\.host)
+        let others = plan.hosts.filter { alive.contains($0.name) && $0.name != failed }
+        guard !others.isEmpty else {
+            throw LabError("no other host of the class answers; add one with: lab class up \(plan.lab) --hosts …")
+        }
+        var topology = try TopologyReader.read(file: URL(filePath: plan.lab)).topology
+        var rooms: [HostCapacity] = []
+        for other in others {
+            guard let report = try await host(other.name).report() else { continue }
+            topology.isLight = other.isLight
+            rooms.append(
+                HostCapacity(report, of: other.name, lab: topology, present: plan.students.count { $0.host == other.name }))
+        }
+        var (new, load) = (plan, [String: Int]())
+        let indices = plan.students.indices.filter { plan.students[$0].host == failed }
+        for index in indices { new.students[index].host = try HostCapacity.take(from: rooms, load: &load) }
+        try save(new)
+        await apply(to: alive).forEach(trainer.warn)
+        let moved = indices.map { new.students[$0] }
+        // Until the new hosts know their students, they would send them back.
+        let deadline = SuspendingClock.now + .seconds(30)
+        while SuspendingClock.now < deadline {
+            let seats = try await update().flatMap { report in (report.status?.seats ?? []).map { "\(report.host)/\($0.number)" }
+            }
+            if moved.allSatisfy({ seats.contains("\($0.host)/\($0.number)") }) { break }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+        return moved
+    }
+
+    /// Removes all labs, and then the plan.
+    public mutating func end(forgetsSilentHosts: Bool) async throws {
+        var ending = plan
+        ending.isEnding = true
+        try save(ending)
+        var reached: [ClassHost] = []
+        for name in plan.hosts.map(\.name) {
+            do {
+                let host = try host(name)
+                try await host.connection?.open(asks: true)
+                try await host.end(plan.name)
+                trainer.tell("\(name): removing the labs")
+                reached.append(host)
+            } catch { trainer.warn("\(error)") }
+        }
+        guard forgetsSilentHosts || reached.count == plan.hosts.count else {
+            throw LabError(
+                "some hosts keep their labs; when they answer, repeat: lab class down \(plan.name). --force forgets them")
+        }
+        for host in reached {
+            while try await !host.isGone(plan.name) { try await Task.sleep(for: .seconds(1)) }
+        }
+        try ClassPlans(root: root).remove(plan.name)
+    }
+}

@@ -1,0 +1,132 @@
+import Foundation
+import LabFile
+import LabHosts
+import MachineCore
+import Processes
+
+/// A computer with labs of a class: another one, through SSH, or this one.
+public struct ClassHost: Sendable {
+    public let name: String
+    /// Nil for this computer.
+    public let connection: HostConnection?
+    private let environment: [String: String]
+
+    /// - Parameters:
+    ///   - root: the machine store on this computer.
+    ///   - program: the path of `lab` on this computer.
+    public init?(_ name: String, root: URL, program: URL, environment: [String: String]) {
+        guard let host = RemoteHost(name) else { return nil }
+        self.name = name
+        connection = name == "localhost" ? nil : HostConnection(host, environment: environment)
+        self.environment = [
+            "MACHINE_STORAGE_PATH": root.path,
+            "PATH": "\(program.deletingLastPathComponent().path):\(environment["PATH"] ?? "/usr/bin:/bin")",
+        ]
+    }
+
+    private static func script(_ action: String, _ name: String) -> String {
+        ShellScript(PackageResources.class_sh).text(with: [action, name])
+    }
+
+    /// Runs a shell script there.
+    @discardableResult
+    public func run(_ script: String, input: Data? = nil, within timeout: Duration = .seconds(20)) async throws -> String {
+        if let connection { return try await connection.run(script, input: input, within: timeout) }
+        var command = Command("sh", ["-c", script])
+        command.environment = environment.mapValues { $0 }
+        command.input = input
+        command.timeout = timeout
+        return try await command.output()
+    }
+
+    public func report() async throws -> HostReport? {
+        if let connection { return try await HostReport.ask(connection) }
+        return try await HostReport.ofThisComputer()
+    }
+
+    /// Returns the name that students most likely can use: the first one in the certificate, or the host's address for SSH.
+    ///
+    /// - Parameter certificate: a PEM file there.
+    public func publicName(certificate: String?) async -> String? {
+        if let certificate, let text = try? await run("head -c 65536 \(ShellWord.quote(certificate))"),
+            let name = CertificateFiles.hostNames(inPEM: text).first(where: Self.isPublicName)
+        {
+            return name
+        }
+        guard let connection, let settings = try? await Command("ssh", ["-G"] + connection.host.destination).output() else {
+            return nil
+        }
+        // An alias means nothing on other computers, and neither does a host behind another one.
+        guard !settings.contains(#/(?m)^proxy(jump|command) /#), let name = settings.firstMatch(of: #/(?m)^hostname (\S+)$/#)?.1
+        else { return nil }
+        return Self.isPublicName(String(name)) ? String(name) : nil
+    }
+
+    /// Returns false for patterns, for names of the own computer, and for short names, which may stand only in this one's /etc/hosts.
+    static func isPublicName(_ name: String) -> Bool {
+        name.wholeMatch(of: #/[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)+/#) != nil && !name.hasPrefix("127.")
+            && !name.hasPrefix("localhost.")
+    }
+
+    /// Returns true if a program there listens on a TCP port.
+    public func isTaken(port: Int) async throws -> Bool {
+        let listener = "^ *[0-9]+: [0-9A-F]+:\(String(format: "%04X", port)) [0-9A-F:]+ 0A "
+        return try await !run("grep -Ehs '\(listener)' /proc/net/tcp /proc/net/tcp6 || :").isEmpty
+    }
+
+    /// Makes a lab file and everything beside it available there.
+    ///
+    /// - Returns: the path of the lab file there.
+    public func send(_ lab: URL) async throws -> String {
+        guard let connection else { return lab.path }
+        let remote = try await RemoteLab(connection, folder: lab.deletingLastPathComponent(), environment: [:])
+        return try await remote.path(of: lab)
+    }
+
+    /// Tells the host what to do, and starts `lab class serve` if it does not run.
+    public func apply(_ roster: ClassRoster) async throws {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys]
+        try await run(Self.script("apply", roster.name), input: try encoder.encode(roster))
+    }
+
+    /// Nil if the host has not reported anything yet.
+    public func status(of name: String) async throws -> ClassStatus? {
+        let text = try await run(Self.script("status", name), within: .seconds(10))
+        guard !text.isEmpty else { return nil }
+        let decoder = JSONDecoder()
+        decoder.dateDecodingStrategy = .iso8601
+        do { return try decoder.decode(ClassStatus.self, from: Data(text.utf8)) } catch {
+            throw LabError("\(self.name) gave an unexpected answer about the class; it may have another version of Swarmlab")
+        }
+    }
+
+    /// Ends the class there. Its labs are removed in the background.
+    public func end(_ name: String) async throws { try await run(Self.script("end", name)) }
+
+    /// True when nothing of the class is left.
+    public func isGone(_ name: String) async throws -> Bool { try await run(Self.script("find", name)).isEmpty }
+
+    /// Returns a port of this computer that leads to one there.
+    public func port(to port: Int) async throws -> Int {
+        guard let connection else { return port }
+        return try await connection.forward(preferred: port, to: "127.0.0.1:\(port)")
+    }
+}
+
+extension ClassPlan.Host {
+    /// Connects to the students' address from this computer.
+    ///
+    /// - Returns: the reason and a remedy if that fails.
+    public func problemOfAddress() async -> String? {
+        guard let parts = URLComponents(string: address), let host = parts.host, let port = parts.port else { return nil }
+        let opening = name == "localhost" ? HostFirewall.current.opening(port: port) : nil
+        guard await !TCPProbe.connects(host: host.trimmingCharacters(in: ["[", "]"]), port: port, timeout: .seconds(5)) else {
+            // A firewall lets this computer's own connections pass.
+            return opening.map { "students may not reach \(address), because this computer has a firewall. To open it: \($0)" }
+        }
+        return
+            "\(address) does not answer from this computer, so students may not reach it either. Open port \(port) in the firewall of "
+            + "\(name) (sudo ufw allow \(port)/tcp) and of its provider, or repeat the command with the right --address"
+    }
+}

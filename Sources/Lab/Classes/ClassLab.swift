@@ -1,0 +1,72 @@
+import Foundation
+import LabCore
+import LabFile
+
+/// The lab of one student.
+public struct ClassLab: Sendable {
+    public let lab: Workspace
+
+    public init(_ lab: Workspace) {
+        self.lab = Workspace(
+            topology: lab.topology, file: lab.file, source: lab.source, fleet: StudentFleet(fleet: lab.fleet), store: lab.store,
+            events: lab.events)
+    }
+
+    /// The MiB of memory that a new lab needs.
+    public var memory: Int { Self.memory(of: lab.topology) }
+
+    /// The MiB of memory that a new lab needs.
+    static func memory(of topology: Topology) -> Int {
+        topology.machines.reduce(0) { sum, machine in
+            // Containers only use what their programs need. New virtual machines share half of their memory with their template, but after a
+            // return to an earlier exercise they have most of it for themselves.
+            sum + (topology.isLight ? 250 : machine.request.memoryMiB * 4 / 5)
+        }
+    }
+
+    /// True if the lab can be used as it is, whatever its student has done to the machines.
+    public func isUp() async throws -> Bool {
+        guard try lab.store.load(lab.name)?.isComplete ?? false, try await hasAllMachines() else { return false }
+        // After a restart of this computer, all are off.
+        return try await lab.machines().contains { $0.state == .running }
+    }
+
+    /// False if a return to an earlier exercise was interrupted.
+    private func hasAllMachines() async throws -> Bool {
+        let present = Set(try await lab.machines().filter { $0.state != nil }.map(\.name))
+        return lab.topology.machines.allSatisfy { $0.creation == .steps || present.contains($0.name) }
+    }
+
+    /// Brings the lab up. New machines begin after the steps that the student has finished, here or on another host.
+    ///
+    /// - Parameter finishedSteps: the steps that were finished on another host.
+    public func bringUp(finishedSteps: Int) async throws {
+        let lock = try await lab.waitForLock()
+        defer { lock.release() }
+        let wasThere = try lab.store.load(lab.name) != nil
+        let known = lab.store.progress(of: lab.name)
+        let finished = min(known?.position.step ?? finishedSteps, lab.topology.steps.count)
+        let isIntact = try await hasAllMachines()
+        guard finished > 0, lab.topology.isLesson, known == nil || !isIntact else {
+            _ = try await LabUp(lab).run()
+            // A later start does not repeat steps of another host.
+            if known == nil { try lab.store.save(LessonProgress(), of: lab.name) }
+            return
+        }
+        let undo = LessonUndo(lab: lab)
+        // An interrupted attempt has done some of the steps.
+        if wasThere { try await undo.createAgain() } else { _ = try await LabUp(lab).run() }
+        var progress = known ?? LessonProgress()
+        (progress.position, _) = try await undo.repeatSteps(after: .init(step: 0, name: ""), until: finished + 1)
+        try lab.store.save(progress, of: lab.name)
+    }
+
+    public func takeDown() async throws { try await Self.takeDown(lab.name, fleet: lab.fleet, store: lab.store) }
+
+    /// Takes a lab down whose file may be gone. Does nothing if it is not up.
+    public static func takeDown(_ name: String, fleet: any Fleet, store: LabStore) async throws {
+        let lock = try await LabLock.waiting(for: { try store.lock(name) })
+        defer { lock.release() }
+        _ = try await LabDown(name, fleet: fleet, store: store).run()
+    }
+}

@@ -1,0 +1,149 @@
+import Foundation
+import LabFile
+
+/// A class as its trainer planned it: who has which key, and a lab on which host. It is stored on the trainer's computer, in
+/// `<store>/classes/NAME.json`.
+public struct ClassPlan: Codable, Sendable, Equatable {
+    public struct Student: Codable, Sendable, Equatable {
+        public var number: Int
+        /// Empty if unknown.
+        public var name: String
+        public var key: String
+        /// As in ``hosts``.
+        public var host: String
+        /// The last known progress, with which a lab on another host begins.
+        public var finishedSteps = 0
+
+        public init(number: Int, name: String, key: String, host: String) {
+            (self.number, self.name, self.key, self.host) = (number, name, key, host)
+        }
+    }
+
+    public struct Host: Codable, Sendable, Equatable {
+        /// `localhost` for the trainer's own computer.
+        public var name: String
+        /// The path of the lab file there.
+        public var lab: String
+        public var isLight: Bool
+        /// The name or address at which students reach the host; nil for the first address of its own.
+        public var publicName: String?
+        /// The address of the students' pages; empty until the host has reported it.
+        public var address = ""
+        public var fingerprint = ""
+
+        public init(name: String, lab: String, isLight: Bool) { (self.name, self.lab, self.isLight) = (name, lab, isLight) }
+    }
+
+    public var name: String
+    /// The path of the lab file on the trainer's computer.
+    public var lab: String
+    public var language: String
+    public var port: Int
+    public var trainerKey: String
+    /// PEM files on each host.
+    public var certificate: String?
+    public var certificateKey: String?
+    public var hosts: [Host] = []
+    /// True while hosts remove their labs. A host that did not answer then still has some.
+    public var isEnding = false
+    /// In order of their numbers.
+    public var students: [Student] = []
+
+    public init(name: String, lab: String, language: String, port: Int) {
+        (self.name, self.lab, self.language, self.port) = (name, lab, language, port)
+        trainerKey = Self.key(length: 26)
+    }
+
+    /// Returns a random key without characters that look alike on paper.
+    public static func key(length: Int = 10) -> String {
+        var random = SystemRandomNumberGenerator()
+        let characters = Array("abcdefghjkmnpqrstuvwxyz23456789")
+        return String((0..<length).map { _ in characters[Int.random(in: 0..<characters.count, using: &random)] })
+    }
+
+    /// Adds students until all of `names` are there. Those who are there keep their keys and labs.
+    ///
+    /// - Parameter host: chooses the host of a new student.
+    public mutating func add(_ names: [String], host: (ClassPlan) throws -> String) rethrows {
+        for (index, name) in names.enumerated() {
+            if index < students.count {
+                if !name.isEmpty { students[index].name = name }
+            } else {
+                let number = (students.last?.number ?? 0) + 1
+                students.append(Student(number: number, name: name, key: Self.key(), host: try host(self)))
+            }
+        }
+    }
+
+    /// The instructions for a host.
+    public func roster(of host: Host) -> ClassRoster {
+        let (own, others) = (students.filter { $0.host == host.name }, students.filter { $0.host != host.name })
+        let addresses = Dictionary(hosts.filter { !$0.address.isEmpty }.map { ($0.name, $0.address) }) { first, _ in first }
+        return ClassRoster(
+            name: name, lab: host.lab,
+            students: own.map { .init(number: $0.number, name: $0.name, key: $0.key, finishedSteps: $0.finishedSteps) },
+            trainerKey: trainerKey, isLight: host.isLight, language: language, publicName: host.publicName, port: port,
+            certificate: certificate, certificateKey: certificateKey,
+            elsewhere: Dictionary(
+                others.compactMap { student in
+                    addresses[student.host].map { (ClassKey.digest(student.key), $0) }
+                }
+            ) { first, _ in first })
+    }
+}
+
+/// The classes that were planned on this computer.
+public struct ClassPlans: Sendable {
+    private let folder: URL
+
+    /// - Parameter root: the machine store, by default `~/.docker/machine`.
+    public init(root: URL) { folder = root.appending(path: "classes") }
+
+    /// In alphabetical order.
+    public var names: [String] {
+        ((try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []).filter { $0.hasSuffix(".json") }
+            .map { String($0.dropLast(5)) }.sorted()
+    }
+
+    /// - Parameter name: nil for the only class.
+    public func find(_ name: String?) throws -> ClassPlan {
+        let names = names
+        guard let name = name ?? (names.count == 1 ? names[0] : nil) else {
+            throw LabError(
+                names.isEmpty
+                    ? "there is no class; begin one with: lab class up FILE --students 12"
+                    : "name one of the classes: \(names.joined(separator: ", "))")
+        }
+        guard let plan = try load(name) else {
+            throw LabError(
+                "there is no class \"\(name)\"" + (names.isEmpty ? "" : "; there are: \(names.joined(separator: ", "))"))
+        }
+        return plan
+    }
+
+    public func load(_ name: String) throws -> ClassPlan? {
+        guard Names.isLab(name), FileManager.default.fileExists(atPath: file(name).path) else { return nil }
+        do { return try JSONDecoder().decode(ClassPlan.self, from: Data(contentsOf: file(name))) } catch {
+            throw LabError("cannot read \(file(name).path): \(error)")
+        }
+    }
+
+    /// Replaces the file atomically. It contains keys, so only its owner can read it.
+    public func save(_ plan: ClassPlan) throws {
+        try FileManager.default.createDirectory(
+            at: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
+        try encoder.encode(plan).write(to: file(plan.name), options: .atomic)
+    }
+
+    public func remove(_ name: String) throws {
+        try? FileManager.default.removeItem(at: sheet(name))
+        try FileManager.default.removeItem(at: file(name))
+    }
+
+    /// The sheet with the students' keys.
+    public func sheet(_ name: String) -> URL { folder.appending(path: "\(name).html") }
+
+    private func file(_ name: String) -> URL { folder.appending(path: "\(name).json") }
+}

@@ -1,0 +1,143 @@
+import Foundation
+import LabFile
+import LabHosts
+
+/// Begins a class, or adds students and hosts to one: prepares the hosts, gives each student one, and waits for their labs.
+package struct ClassStart {
+    private let director: ClassDirector
+    private let topology: Topology
+    /// Decides on light machines for a new host.
+    private let choosesLight: (ClassHost) async throws -> Bool
+    /// Nil for those of the class, of the settings, or this computer.
+    package var hosts: [String]?
+    /// The names under which students reach the hosts; empty to find them out.
+    package var addresses: [String] = []
+    package var hasNewCertificate = false
+    package var overcommits = false
+
+    package init(_ director: ClassDirector, lab: Topology, choosesLight: @escaping (ClassHost) async throws -> Bool) {
+        (self.director, topology, self.choosesLight) = (director, lab, choosesLight)
+    }
+
+    /// - Parameter names: of all students; empty ones for those who only have a number.
+    /// - Returns: the plan, when everybody can begin.
+    package func run(students names: [String]) async throws -> ClassPlan {
+        let start = SuspendingClock.now
+        var (director, plan) = (director, director.plan)
+        let rooms = try await prepare(&plan)
+        guard addresses.isEmpty || addresses.count == plan.hosts.count else {
+            throw LabError(
+                "--address needs one address for each host, in this order: \(plan.hosts.map(\.name).joined(separator: ", "))")
+        }
+        for (index, host) in plan.hosts.enumerated() {
+            let name = addresses.isEmpty ? await publicName(of: host, certificate: plan.certificate) : addresses[index]
+            plan.hosts[index].publicName = name
+        }
+        try checkRoom(for: names.count, plan, rooms)
+        var load: [String: Int] = [:]
+        try plan.add(names) { _ in try HostCapacity.take(from: rooms, load: &load) }
+        plan.isEnding = false
+        try director.save(plan)
+        let errors = await director.apply()
+        guard errors.isEmpty else { throw LabError(errors.joined(separator: "\n")) }
+        try await wait(for: &director, since: start)
+        return director.plan
+    }
+
+    /// Connects to the hosts, sends them the lab, and asks for their room.
+    private func prepare(_ plan: inout ClassPlan) async throws -> [HostCapacity] {
+        let configured = try HostSettings(environment: director.environment)?.hosts().map(\.description) ?? []
+        var wanted = plan.hosts.map(\.name)
+        for name in hosts ?? (wanted.isEmpty ? (configured.isEmpty ? ["localhost"] : configured) : [])
+        where !wanted.contains(name) {
+            wanted.append(name)
+        }
+        var rooms: [HostCapacity] = []
+        for name in wanted {
+            let host = try director.host(name)
+            let present = plan.students.count { $0.host == name }
+            do { try await host.connection?.open(asks: true) } catch  where plan.hosts.contains(where: { $0.name == name }) {
+                guard present == 0 else {
+                    throw LabError("\(error)\nIts students can go on elsewhere: lab class move --from \(name)")
+                }
+                director.trainer.warn("\(error)")
+                continue
+            }
+            guard let report = try await host.report(), report.version != nil else {
+                throw LabError("\(name) has no Swarmlab; install it with: lab host add \(name)")
+            }
+            try await host.connection?.shareRegistrySettings(of: director.root, environment: director.environment)
+            let known = plan.hosts.firstIndex { $0.name == name }
+            if known == nil, try await host.status(of: plan.name) == nil, try await host.isTaken(port: plan.port) {
+                throw LabError("another program or class listens on port \(plan.port) of \(name); choose another one with --port")
+            }
+            let isLight = if let known { plan.hosts[known].isLight } else { try await choosesLight(host) }
+            let path = try await host.send(URL(filePath: plan.lab))
+            if let known {
+                plan.hosts[known].lab = path
+            } else {
+                plan.hosts.append(.init(name: name, lab: path, isLight: isLight))
+            }
+            var topology = topology
+            topology.isLight = isLight
+            rooms.append(HostCapacity(report, of: name, lab: topology, present: present))
+        }
+        return rooms
+    }
+
+    /// Returns the name under which students reach a host.
+    private func publicName(of host: ClassPlan.Host, certificate: String?) async -> String? {
+        // The sheets of a class that has begun remain true.
+        guard host.address.isEmpty || hasNewCertificate, let connected = try? director.host(host.name) else {
+            return host.publicName
+        }
+        return await connected.publicName(certificate: certificate) ?? host.publicName
+    }
+
+    private func checkRoom(for count: Int, _ plan: ClassPlan, _ rooms: [HostCapacity]) throws {
+        let new = count - plan.students.count
+        guard new > 0 else { return }
+        for room in rooms { director.trainer.tell("\(room.host) has room for \(room.students) students") }
+        let total = rooms.reduce(0) { $0 + $1.students }
+        guard total < new, !overcommits else { return }
+        throw LabError(
+            "the hosts have room for \(total) more students, not for \(new): add a host with --hosts, or use --overcommit")
+    }
+
+    /// Shows the progress until everybody can begin.
+    private func wait(for director: inout ClassDirector, since start: SuspendingClock.Instant) async throws {
+        var known: [Int: ClassStatus.Seat.Phase] = [:]
+        var failures = 0
+        let deadline = SuspendingClock.now + .seconds(30)
+        while true {
+            for report in try await director.update() {
+                if let error = report.error { director.trainer.warn(error) }
+                // A host that is serving needs a moment for another address.
+                let publicName = director.plan.hosts.first { $0.name == report.host }?.publicName
+                if let publicName, report.status?.address.contains(publicName) != true, SuspendingClock.now < deadline {
+                    continue
+                }
+                for seat in report.status?.seats ?? [] where known[seat.number] != seat.phase {
+                    guard
+                        let student = director.plan.students.first(where: { $0.number == seat.number && $0.host == report.host })
+                    else { continue }
+                    known[seat.number] = seat.phase
+                    let who = "student \(student.number)\(student.name.isEmpty ? "" : " (\(student.name))")"
+                    let time = (SuspendingClock.now - start).brief
+                    switch seat.phase {
+                    case .ready:
+                        director.trainer.tell(
+                            "\(who) can begin at \(report.status?.address ?? "") with key \(student.key)  (\(time))")
+                    case .failed:
+                        failures += 1
+                        director.trainer.warn("\(who): \(seat.detail)")
+                    case .waiting, .preparing: break
+                    }
+                }
+            }
+            if director.plan.students.allSatisfy({ [.ready, .failed].contains(known[$0.number]) }) { break }
+            try await Task.sleep(for: .seconds(1))
+        }
+        guard failures == 0 else { throw LabError("\(failures) labs could not be created; see above, then repeat the command") }
+    }
+}

@@ -1,0 +1,118 @@
+import ArgumentParser
+import Foundation
+import LabClasses
+import LabFile
+import MachineCore
+
+struct ClassUp: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "up", abstract: "Create a lab for each student, and print where they find it.",
+        discussion: """
+            Repeat the command to add students or hosts, or after a host was restarted: students who are there keep their keys and labs. \
+            Pages use a certificate of their own, so browsers warn once; --certificate names one that the browsers know.
+            """)
+
+    @OptionGroup var options: StoreOptions
+
+    @Option(
+        help: ArgumentHelp("How many, or their names: 12, anna,bob, or a file with a name on each line.", valueName: "students"))
+    var students: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "The computers for the labs, separated by commas. (default: those of lab host, or this one)", valueName: "hosts"))
+    var hosts: String?
+
+    @Option(help: "Name of the class. (default: that of the lab)")
+    var name: String?
+
+    @Option(help: "The port for students on each host.")
+    var port = 8443
+
+    @Option(
+        help: ArgumentHelp(
+            "The name or address at which students reach the host; for several hosts, one for each, separated by commas. "
+                + "(default: the name in --certificate, or the address that SSH uses)", valueName: "address"))
+    var address: String?
+
+    @Option(help: "Language of the texts, such as en or fr. (default: that of the terminal)")
+    var language: String?
+
+    @Flag(
+        help: """
+            Create containers instead of virtual machines. Students can then become root of the hosts. \
+            (default: after asking, where virtual machines would be emulated; never with MACHINE_LIGHT=0)
+            """)
+    var light = false
+
+    @Flag(help: "Begin although the hosts have too little memory or too few processors.")
+    var overcommit = false
+
+    @Option(help: ArgumentHelp("The pages' certificate: a PEM file on each host.", valueName: "file"))
+    var certificate: String?
+
+    @Option(help: ArgumentHelp("The key of the certificate, on each host.", valueName: "file"))
+    var certificateKey: String?
+
+    @Argument(help: "Lesson or lab file.", completion: .file(extensions: ["yaml", "yml"]))
+    var lab: String
+
+    func validate() throws {
+        guard (certificate == nil) == (certificateKey == nil) else {
+            throw ValidationError("--certificate and --certificate-key belong together")
+        }
+        guard (1..<65536).contains(port) else { throw ValidationError("--port must be between 1 and 65535, not \(port)") }
+        if let wrong = addresses.first(where: { PageOptions.split($0).map { $0.port != nil } ?? true }) {
+            throw ValidationError("--address: \"\(wrong)\" is no name or address, such as lab.example.com; --port names the port")
+        }
+        if let name, !Names.isLab(name) {
+            throw ValidationError("--name: \"\(name)\" is invalid; use lower-case letters, digits and hyphens")
+        }
+    }
+
+    private var addresses: [String] { address?.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) } ?? [] }
+
+    func run() async throws {
+        CommandContext.current.catchInterruptions()
+        let found = try options.lab.find(lab)
+        let name = name ?? found.topology.name
+        let language = language ?? LocalizedText.language(of: CommandContext.current.environment)
+        var plan =
+            try options.plans.load(name) ?? ClassPlan(name: name, lab: found.file.path, language: language, port: port)
+        guard plan.lab == found.file.path else {
+            throw LabError("class \"\(name)\" uses \(plan.lab); end it first (lab class down \(name)), or choose another --name")
+        }
+        if let certificate { (plan.certificate, plan.certificateKey) = (certificate, certificateKey) }
+        let names = try students.map { try StudentNames.read($0) } ?? (plan.students.isEmpty ? [""] : plan.students.map(\.name))
+        var start = ClassStart(options.director(plan), lab: found.topology) { try await isLight($0, found.topology) }
+        start.hosts = hosts?.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }.filter { !$0.isEmpty }
+        start.addresses = addresses.compactMap { PageOptions.split($0)?.host }
+        (start.hasNewCertificate, start.overcommits) = (certificate != nil, overcommit)
+        plan = try await start.run(students: names)
+        Terminal.print("Keys to print: \(try ClassSheet(plan).write(for: options.plans).path)")
+        for host in plan.hosts { if let problem = await host.problemOfAddress() { Terminal.printError(problem) } }
+        Terminal.print("See who is where: lab class open \(name)")
+    }
+
+    private func isLight(_ host: ClassHost, _ topology: Topology) async throws -> Bool {
+        guard !light else { return true }
+        return try await Self.chooseLight(on: host.name) {
+            guard !topology.needsVirtualMachines else { return false }
+            return try await host.run("lab class advise", within: .seconds(120)) == "light"
+        }
+    }
+
+    /// Decides without `--light`. Light machines give students the host, so the trainer learns that first, and in a terminal agrees.
+    static func chooseLight(on host: String, isAdvised: () async throws -> Bool) async rethrows -> Bool {
+        if let chosen = LightMachines.areWanted(in: CommandContext.current.environment) { return chosen }
+        guard try await isAdvised() else { return false }
+        Terminal.print(
+            "\(host) would have to emulate virtual machines, which is ten times slower than light machines. "
+                + "But on a light machine, a student can become root of \(host).")
+        guard let answer = CommandContext.current.ask("Use light machines? [y/N] ") else {
+            Terminal.print("Using light machines; MACHINE_LIGHT=0 prevents that.")
+            return true
+        }
+        return ["y", "yes"].contains(answer.trimmingCharacters(in: .whitespaces).lowercased())
+    }
+}

@@ -1,0 +1,155 @@
+import Foundation
+import LabFile
+
+/// Compose files and all that they refer to, as one value: the counterpart of `docker compose config`.
+///
+/// That command is no option, because Debian 12 and computers with only Podman do not have it.
+struct ComposeProject {
+    /// The first part of the names that `docker compose build` gives to images.
+    let name: String
+    private(set) var root = ComposeValue.null
+    /// Variables without a value, and services that are left out.
+    private(set) var remarks: Set<String> = []
+    private var profiles: [String]
+    private var filesRead = 0
+
+    /// Limits that also end circles of `include` and `extends`.
+    private static let (deepestReference, maxFiles) = (16, 1000)
+
+    /// - Parameters:
+    ///   - files: at least one. Later ones override earlier ones, and their paths are relative to the first.
+    ///   - environment: the variables of the shell, which take precedence over those of `.env`.
+    /// - Throws: ``LabError`` if a file is missing or invalid.
+    init(_ files: [URL], environment: [String: String]) throws {
+        let folder = files[0].absoluteURL.standardizedFileURL.deletingLastPathComponent()
+        var variables = try Self.variables(environment, in: folder)
+        let names =
+            try [variables.values["COMPOSE_PROJECT_NAME"]]
+            + files.reversed().map { file in
+                try ComposeFile.name(in: file).map { try variables.replaced(in: $0) }
+            }
+        name = (names.compactMap(\.self).first { !$0.isEmpty } ?? folder.lastPathComponent).lowercased()
+            .replacing(#/[^a-z0-9_-]+/#, with: "").replacing(#/^[_-]+/#, with: "")
+        variables.values["COMPOSE_PROJECT_NAME"] = name
+        profiles = variables.values["COMPOSE_PROFILES", default: ""].split(separator: ",").map { String($0).trimmed }
+        root = try load(files, in: folder, variables, depth: 0)
+        guard root["services"] != nil else { throw LabError("\(files[0].path) is no Compose file: it has no \"services\"") }
+    }
+
+    /// Adds the variables of some files, by default `.env`.
+    private static func variables(_ outer: [String: String], in folder: URL, from files: [URL]? = nil) throws -> ComposeVariables
+    {
+        var values = outer
+        for file in files ?? [folder.appending(path: ".env")].filter(\.isFile) {
+            values = values.merging(try EnvironmentFile.read(file, outer: values)) { $1 }.merging(outer) { $1 }
+        }
+        return ComposeVariables(values)
+    }
+
+    private mutating func load(_ files: [URL], in folder: URL, _ variables: ComposeVariables, depth: Int) throws -> ComposeValue {
+        var all = ComposeValue.null
+        for url in files {
+            var part = try read(url, in: folder, variables)
+            for entry in part.root["include"]?.items ?? [] {
+                guard depth < Self.deepestReference else { throw LabError("\(url.path) includes itself: check each \"include\"") }
+                part.root = ComposeMerge.merge(try include(entry, in: folder, variables, depth: depth + 1), part.root)
+            }
+            part.root["include"] = nil
+            for (name, _) in part.root["services"]?.entries ?? [] {
+                part.root["services", name] = try service(name, of: part, variables, depth: 0)
+            }
+            all = ComposeMerge.merge(all, part.root, resets: part.resets)
+        }
+        for (name, service) in all["services"]?.entries ?? [] {
+            all["services", name] = isEnabled(service, name) ? try Self.withEnvironment(service, name, variables.values) : nil
+        }
+        for kind in ["configs", "secrets"] {
+            for (name, source) in all[kind]?.entries ?? [] {
+                guard let content = source["environment"]?.string.flatMap({ variables.values[$0] }) else { continue }
+                all[kind, name, "content"] = .text(content)
+            }
+        }
+        return all
+    }
+
+    /// A file in ``ComposeLongSyntax``.
+    private struct Part {
+        var url: URL
+        var root: ComposeValue
+        var resets: [[String]]
+    }
+
+    private mutating func read(_ url: URL, in folder: URL, _ variables: ComposeVariables) throws -> Part {
+        filesRead += 1
+        guard filesRead <= Self.maxFiles else {
+            throw LabError("\"include\" and \"extends\" lead to more than \(Self.maxFiles) files")
+        }
+        let file = try ComposeFile(url, variables: variables)
+        remarks.formUnion(file.variables.missing.map { "The variable \($0) is not set, so it is empty" })
+        return Part(url: url, root: ComposeLongSyntax(folder: folder)(file.root), resets: file.resets)
+    }
+
+    /// Loads another project, which has a folder and variables of its own.
+    private mutating func include(_ entry: ComposeValue, in folder: URL, _ outer: ComposeVariables, depth: Int) throws
+        -> ComposeValue
+    {
+        let files = (entry["path"] ?? entry).items.compactMap(\.string).map(folder.resolving)
+        guard let first = files.first else { throw LabError("an entry of \"include\" has no \"path\"") }
+        let own = entry["project_directory"]?.string.map(folder.resolving) ?? first.deletingLastPathComponent()
+        let variables = try Self.variables(
+            outer.values, in: own, from: entry["env_file"]?.items.compactMap(\.string).map(folder.resolving))
+        return try load(files, in: own, variables, depth: depth)
+    }
+
+    /// Returns a service together with those that it extends.
+    private mutating func service(_ name: String, of part: Part, _ variables: ComposeVariables, depth: Int) throws -> ComposeValue
+    {
+        guard var own = part.root["services", name] else {
+            throw LabError("\(part.url.path) has no service \"\(name)\" to extend")
+        }
+        guard let reference = own["extends"] else { return own }
+        guard depth < Self.deepestReference else { throw LabError("service \"\(name)\" extends itself: check each \"extends\"") }
+        own["extends"] = nil
+        let file = reference["file"]?.string.map { URL(filePath: $0) }
+        let other = try file.map { try read($0, in: $0.deletingLastPathComponent(), variables) } ?? part
+        let base = try service(reference["service"]?.string ?? "", of: other, variables, depth: depth + 1)
+        let resets = part.resets.filter { $0.starts(with: ["services", name]) }.map { Array($0.dropFirst(2)) }
+        return ComposeMerge.merge(base, own, resets: resets)
+    }
+
+    private mutating func isEnabled(_ service: ComposeValue, _ name: String) -> Bool {
+        let own = service["profiles"]?.items.compactMap(\.string) ?? []
+        guard let first = own.first, !(own + ["*"]).contains(where: profiles.contains) else { return true }
+        remarks.insert("\(name): left out, because it belongs to a profile (COMPOSE_PROFILES=\(first) adds it)")
+        return false
+    }
+
+    /// Adds the variables and labels that a service gets from files and from the shell.
+    private static func withEnvironment(_ service: ComposeValue, _ name: String, _ outer: [String: String]) throws -> ComposeValue
+    {
+        var service = service
+        for (variable, value) in service["environment"]?.entries ?? [] where value == .null {
+            service["environment", variable] = outer[variable].map(ComposeValue.text)
+        }
+        for (source, target) in [("env_file", "environment"), ("label_file", "labels")] {
+            let own = service[target] ?? .null
+            var values: [String: String] = [:]
+            for entry in service[source]?.items ?? [] {
+                guard let path = entry["path"]?.string else {
+                    throw LabError("\(name): an entry of \"\(source)\" has no \"path\"")
+                }
+                let file = URL(filePath: path)
+                if entry["required"]?.isFalse == true, !file.isFile { continue }
+                let known = values.merging(own.dictionary.compactMapValues(\.string)) { $1 }.merging(outer) { $1 }
+                do {
+                    values.merge(try EnvironmentFile.read(file, outer: known, isRaw: entry["format"]?.string == "raw")) { $1 }
+                } catch {
+                    throw LabError("cannot read the \(source) of service \"\(name)\": \(error)")
+                }
+            }
+            service[source] = nil
+            if !values.isEmpty { service[target] = ComposeMerge.merge(.mapping(values.mapValues(ComposeValue.text)), own) }
+        }
+        return service
+    }
+}

@@ -1,0 +1,160 @@
+import Foundation
+import MachineCore
+import Processes
+
+/// The machines of one store, on libvirt.
+public struct LibvirtFleet: Fleet {
+    let machines: Machines
+    /// The folder with `docker-machine`, first on the `PATH` of host commands.
+    let programs: URL
+
+    /// - Parameters:
+    ///   - storagePath: the folder of the machine store.
+    ///   - libvirtURI: nil for `LIBVIRT_DEFAULT_URI`, else `qemu:///system`.
+    ///   - programs: the folder with `docker-machine`, for host commands.
+    public init(storagePath: URL, libvirtURI: String? = nil, programs: URL) {
+        self.machines = Machines(store: MachineStore(root: storagePath), libvirtURI: libvirtURI)
+        self.programs = programs
+    }
+
+    public func machines() async throws -> [FleetMachine] {
+        await withTaskGroup(of: FleetMachine.self) { group in
+            for (name, loaded) in machines.all() { group.addTask { await Self.describe(name, loaded) } }
+            return await group.reduce(into: []) { $0.append($1) }.sorted { $0.name < $1.name }
+        }
+    }
+
+    private static func describe(_ name: String, _ loaded: Result<Machine, any Error>) async -> FleetMachine {
+        guard let machine = try? loaded.get() else { return FleetMachine(name: name, state: .error) }
+        let (id, network) = (machine.configuration.driver.domainUUID, machine.configuration.driver.network)
+        guard let state = try? await machine.state() else {
+            return FleetMachine(name: name, id: id, state: nil, network: network)
+        }
+        return FleetMachine(
+            name: name, id: id, state: state, address: machine.address(in: state), url: machine.url(in: state), network: network)
+    }
+
+    public func check(_ orchestrator: Orchestrator) throws { try machines.check(orchestrator) }
+
+    public func shouldBeLight() async -> Bool { await machines.shouldBeLight() }
+
+    public func create(_ request: CreateRequest, log: @escaping @Sendable (String) -> Void) async throws {
+        try await machines.create(request, log: log)
+    }
+
+    public func withOtherSwarmd(among names: [String]) async -> [String] { await machines.withOtherSwarmd(among: names) }
+
+    public func updateSwarmd(_ name: String) async throws { try await machines.machine(name).updateSwarmd { _ in } }
+
+    public func start(_ name: String) async throws { try await machines.machine(name).start { _ in } }
+
+    public func stop(_ name: String) async throws {
+        await disconnect([name])
+        try await machines.machine(name).stop { _ in }
+    }
+
+    public func kill(_ name: String) async throws {
+        await disconnect([name])
+        try await machines.machine(name).kill { _ in }
+    }
+
+    public func remove(_ name: String) async throws {
+        await machines.recover { _ in }
+        guard machines.store.exists(name) else { return }
+        await disconnect([name])
+        try await machines.machine(name).remove { _ in }
+    }
+
+    public func run(
+        _ command: String, on name: String, input: Data?, timeout: Duration,
+        output: @escaping OutputHandler
+    ) async throws -> CommandResult {
+        let machine = try machines.machine(name)
+        _ = try await machine.address()
+        do {
+            return try await sharedConnection(to: machine).run(command, input: input, timeout: timeout, output: output)
+        } catch CommandError.timedOut { throw CommandTimedOut(after: timeout) }
+    }
+
+    /// Ends the SSH connections that `run` shares between commands.
+    func disconnect(_ names: [String]) async {
+        for machine in names.compactMap({ try? machines.machine($0) }) {
+            await sharedConnection(to: machine).endSharedConnection()
+        }
+    }
+
+    private func sharedConnection(to machine: Machine) -> SSHClient {
+        var client = machine.ssh
+        client.sharesConnection = true
+        return client
+    }
+
+    public func hostEnvironment(with variables: [String: String]) -> [String: String] {
+        var environment = variables
+        let path = variables["PATH"] ?? ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin"
+        environment["PATH"] = path.split(separator: ":").contains { $0 == programs.path } ? path : "\(programs.path):\(path)"
+        environment["MACHINE_STORAGE_PATH"] = machines.store.root.path
+        environment["MACHINE_CACHE_PATH"] = machines.store.cache.path
+        environment["LIBVIRT_DEFAULT_URI"] = machines.libvirtURI
+        return environment
+    }
+
+    public func runOnHost(
+        _ command: String, directory: URL, environment: [String: String], input: Data?, timeout: Duration,
+        output: @escaping OutputHandler
+    ) async throws -> CommandResult {
+        var bash = Processes.Command("bash", ["-c", command])
+        bash.directory = directory
+        bash.input = input
+        bash.environment = hostEnvironment(with: environment).mapValues { $0 }
+        bash.timeout = timeout
+        do {
+            return try await bash.run(output: output)
+        } catch CommandError.timedOut { throw CommandTimedOut(after: timeout) }
+    }
+
+    public func loadImages(_ archive: URL) async throws -> [LoadedImage] {
+        try await ImageLoader(store: machines.store).load(archive)
+    }
+
+    public func standInNotice(for order: ImageOrder) async -> String? { await machines.standInNotice(for: order) }
+
+    public func directAddresses() async -> [String] {
+        let drivers = machines.all().compactMap { try? $0.machine.get().configuration.driver }
+        var subnets = Set(drivers.compactMap(\.hostOnlyCIDR))
+        // A step may create the first machine.
+        if subnets.isEmpty { subnets = [ProcessInfo.processInfo.environment["LIBVIRT_CIDR"] ?? "192.168.99.1/24"] }
+        // Some clients do not know subnets.
+        return subnets.compactMap { try? IPv4Subnet($0).networkText }.sorted()
+            + drivers.map(\.ipAddress).filter { !$0.isEmpty }.sorted()
+    }
+
+    public func environment(of name: String) async throws -> [String: String] {
+        let machine = try machines.machine(name)
+        return [
+            "DOCKER_TLS_VERIFY": "1", "DOCKER_HOST": try await machine.url(), "DOCKER_CERT_PATH": machine.folder.path,
+            "DOCKER_MACHINE_NAME": name,
+        ]
+    }
+
+    public var dockerConfiguration: URL? {
+        let set = ProcessInfo.processInfo.environment["DOCKER_CONFIG"] ?? ""
+        return set.isEmpty ? FileManager.default.homeDirectoryForCurrentUser.appending(path: ".docker") : URL(filePath: set)
+    }
+
+    public func sshConfiguration(of name: String) async throws -> String {
+        let machine = try machines.machine(name)
+        _ = try await machine.address()
+        return machine.ssh.configuration(for: name)
+    }
+
+    public func shell(on name: String, asRoot: Bool) async throws -> Int32 {
+        let machine = try machines.machine(name)
+        _ = try await machine.address()
+        return try await machine.ssh.command(asRoot ? ["-t", "sudo -i"] : []).runAttached()
+    }
+
+    public func swarm(of name: String) async throws -> any SwarmClient {
+        try EngineSwarm(await machines.machine(name).endpoint())
+    }
+}

@@ -1,0 +1,15 @@
+# shellcheck shell=sh
+# peer-logins KEY_PATH PRIVATE_KEY PUBLIC_KEY SETTINGS: lets the machines of a lab log in to each other. For root; contents are base64.
+set -eu
+umask 077
+put() { # OWNER MODE PATH BASE64
+    printf %s "$4" | base64 -d >"$3.new"
+    chown "$1:$1" "$3.new"
+    chmod "$2" "$3.new"
+    mv -f "$3.new" "$3"
+}
+mkdir -p /etc/ssh/ssh_config.d
+put docker 600 "$1" "$2"
+# docker-machine writes the first file of authorized keys, and users may do so, too.
+put docker 600 /home/docker/.ssh/authorized_keys2 "$3"
+put root 644 /etc/ssh/ssh_config.d/lab.conf "$4"

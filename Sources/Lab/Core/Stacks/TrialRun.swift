@@ -1,0 +1,87 @@
+import Foundation
+import LabCompose
+import LabFile
+import MachineCore
+
+/// Tries a stack on a swarm of its own: creates the swarm, deploys the stack, and removes the swarm again.
+package struct TrialRun {
+    /// The user's own store.
+    let root: MachineStore
+    /// The instance that the user has chosen; nil lets the trial choose one.
+    let instance: String?
+    let fleet: (MachineStore) async throws -> any Fleet
+    let events: LabEvents
+    package var keepsSwarm = false
+    package var orchestrator: Orchestrator?
+    package var isLight = false
+    package var up = LabUp.Options()
+
+    package init(
+        root: MachineStore, instance: String?, fleet: @escaping (MachineStore) async throws -> any Fleet,
+        events: @escaping LabEvents
+    ) {
+        (self.root, self.instance, self.fleet, self.events) = (root, instance, fleet, events)
+    }
+
+    /// The instance of a stack's trial. It is apart from other labs, whose machines may have the same names.
+    package static func instance(for stack: String) -> String { "try-\(stack)" }
+
+    /// - Parameter report: gets the result while the swarm is still up.
+    package func run(
+        _ stack: Stack, from file: URL, managers: Int, workers: Int, timeout: Duration,
+        report: (StackStatus, StackTrial) async throws -> Void
+    ) async throws -> StackStatus {
+        // A lab's state has the text of its file.
+        let source = "name: \(stack.name)\nmanagers: \(managers)\nworkers: \(workers)\n"
+        guard let topology = TopologyReader.read(source).topology else {
+            throw LabError("\"\(stack.name)\" is no name for a lab")
+        }
+        try await removeAbandoned(stack.name)
+        let (machines, lock) = try lockInstance(for: stack.name)
+        defer {
+            lock.release()
+            machines.removeIfUnused()
+        }
+        var lab = try Workspace(
+            .init(topology: topology, file: file.absoluteURL, source: source, warnings: []), fleet: await fleet(machines),
+            store: LabStore(root: machines.root), orchestrator: orchestrator, isLight: isLight, events: events)
+        let wasUp = try lab.store.load(lab.name) != nil
+        lab.isTemporary = !keepsSwarm && !wasUp
+        let (trial, down) = (
+            StackTrial(lab, stack: stack, timeout: timeout), LabDown(lab.name, fleet: lab.fleet, store: lab.store)
+        )
+        let status: StackStatus
+        do {
+            _ = try await LabUp(lab, options: up).run()
+            if wasUp { try await trial.removeEarlier() }
+            status = try await trial.run()
+            try await report(status, trial)
+        } catch {
+            if lab.isTemporary { _ = try? await uninterrupted { try await down.run() } }
+            throw error
+        }
+        if lab.isTemporary { _ = try await uninterrupted { try await down.run() } }
+        return status
+    }
+
+    /// Takes another instance while the usual one has a trial of the same stack.
+    private func lockInstance(for stack: String) throws -> (MachineStore, LabLock) {
+        func lock(_ name: String) throws -> (MachineStore, LabLock) {
+            (root.instance(name), try LabStore(root: root.instance(name).root).lock(stack))
+        }
+        return try instance.map(lock) ?? (try? lock(Self.instance(for: stack))) ?? lock("try-\(getpid())")
+    }
+
+    /// Removes the swarms of trials of this stack that were killed.
+    private func removeAbandoned(_ stack: String) async throws {
+        for machines in (instance.map { [$0] } ?? root.instanceNames()).map(root.instance) {
+            let store = LabStore(root: machines.root)
+            guard (try? store.load(stack))?.isTemporary == true, let lock = try? store.lock(stack) else { continue }
+            defer {
+                lock.release()
+                machines.removeIfUnused()
+            }
+            try await LabDown(stack, fleet: fleet(machines), store: store, events: events).runIfAbandoned()
+        }
+    }
+}

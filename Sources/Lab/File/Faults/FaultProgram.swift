@@ -1,0 +1,33 @@
+import Processes
+
+/// The program that applies a ``FaultPlan`` on a machine, and ends its faults in time: `faults.sh` and the scripts of all kinds.
+package enum FaultProgram {
+    private static var kinds: [any LastingFault.Type] { Fault.Verb.allCases.compactMap { $0.kind as? any LastingFault.Type } }
+    static let parts = kinds.flatMap { $0.parts }
+
+    /// Returns the requirements of a machine for its part of a fault.
+    package static func needs(_ fault: Fault, on machine: String) -> [String] {
+        (fault.kind as? any LastingFault)?.needs(isNamed: fault.machines.contains(machine)) ?? []
+    }
+
+    /// Returns the command that runs the program from its input. It keeps the program on the machine, whose timers call it.
+    ///
+    /// - Parameter words: `check NEED…`, `begin` or `kill PROCESS`.
+    package static func command(_ words: [String]) -> String {
+        let start = #"mkdir -p "${0%/*}" && cat >"$0" && bash "$0" "$@""#
+        return ShellWord.quote(all: ["sudo", "sh", "-c", start, "/run/lab-faults/new"] + words)
+    }
+
+    /// - Parameter call: the program's last line.
+    package static func text(_ plan: FaultPlan?, call: String = #"main "$@""#) -> String {
+        var rows = plan?.states.flatMap { end, state in state.values.map { ["\(end)"] + $0 } } ?? []
+        for case .plan(let name, let value) in parts { if let plan { rows.append(["0", name, value(plan)]) } }
+        return """
+            \(ShellScript([PackageResources.faults_sh] + kinds.map { $0.script }).text)
+            PARTS=(\(ShellWord.quote(all: FaultPlan.State(effects: []).values.map { $0[0] })))
+            PLAN=(\(ShellWord.quote(all: rows.flatMap(\.self))))
+            \(call)
+
+            """
+    }
+}

@@ -1,0 +1,32 @@
+/// The keys of a lab file, by the kind of mapping that contains them. The JSON schema must list the same kinds and keys.
+enum LabKeys {
+    static let lab = [
+        "name", "description", "orchestrator", "network", "defaults", "groups", "managers", "workers", "machines", "variables",
+        "images", "standIns", "steps",
+    ]
+    static let settings = ["memory", "cpus", "disk", "driver", "engine", "labels", "availability", "role", "create"]
+    static let machine = settings + ["group"]
+    static let set = settings.filter { $0 != "role" } + ["group", "count", "names", "first"]
+    static let engine = ["labels", "options", "insecureRegistries", "registryMirrors", "env"]
+    static let step = [
+        "name", "on", "run", "input", "fault", "wait", "checkpoint", "rewind", "suspend", "resume", "expect", "until", "repeat",
+        "capture", "onFailure", "timeout", "text", "hint", "check",
+    ]
+    /// A step has at most one of these.
+    static let actions = ["run", "fault", "wait", "checkpoint", "rewind", "suspend", "resume"]
+    static let check = ["on", "run", "input", "expect", "capture", "timeout", "missing"]
+    static let fault = Fault.Verb.allCases.map(\.rawValue) + Fault.Setting.all.map(\.name)
+    static let expect = Expectation.Key.allCases.map(\.rawValue)
+    static let until = ["within", "every"]
+    static let `repeat` = ["times", "every"]
+    static let capture = ["pattern", "table", "whole", "from"]
+    static let captureTable = ["where", "column"]
+
+    /// All kinds by their name in `$defs` of the JSON schema; `lab` is its root.
+    static let all = Expectation.Key.allCases.map { $0.kind.mappings }.reduce(own) { $0.merging($1) { $1 } }
+    private static let own: [String: [String]] = [
+        "lab": lab, "settings": settings, "machine": machine, "set": set, "engine": engine, "step": step, "check": check,
+        "fault": fault, "expect": expect, "count": CountExpectation.keys, "until": until, "repeat": `repeat`, "capture": capture,
+        "captureTable": captureTable,
+    ]
+}

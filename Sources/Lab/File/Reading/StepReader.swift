@@ -1,0 +1,359 @@
+import Yams
+
+/// Reads a step of a lab file.
+struct StepReader {
+    let findings: Findings
+    let topology: Topology
+    let variables: VariablesInScope
+
+    init(_ findings: Findings, _ topology: Topology, _ variables: VariablesInScope) {
+        self.findings = findings
+        self.topology = topology
+        self.variables = variables
+    }
+
+    func read(_ node: Node, number: Int) -> Step? {
+        guard let reader = MappingReader(node, what: "step \(number)", keys: LabKeys.step, findings: findings) else { return nil }
+        let action = readAction(reader)
+        let isRun = if case .run = action { true } else { false }
+        if !isRun, action != nil {
+            for key in ["on", "input", "repeat", "capture"] where reader.has(key) {
+                findings.error(reader.keyNode(key), "\"\(key)\" of \(reader.what) is only allowed with \"run\"")
+            }
+            if reader.has("timeout"), !["rewind", "resume"].contains(where: reader.has) {
+                findings.error(
+                    reader.keyNode("timeout"),
+                    "\"timeout\" of \(reader.what) is only allowed with \"run\", \"rewind\" and \"resume\"")
+            }
+        }
+        var step = Step(
+            name: reader.has("name") ? reader.string("name") ?? "" : Self.defaultName(of: action, number: number),
+            line: node.mark?.line ?? 0, action: action ?? .check)
+        readOutcome(reader, isRun: isRun || action == nil, into: &step)
+        step.until = readUntil(reader)
+        step.repetition = readRepetition(reader)
+        step.onFailure = reader.choice("onFailure", Step.OnFailure.self) ?? .stop
+        step.exercise = readExercise(reader, solution: action)
+        return step
+    }
+
+    /// Reads the keys that steps and checks have in common.
+    private func readOutcome(_ reader: MappingReader, isRun: Bool, into step: inout Step) {
+        step.input = reader.string("input")
+        if step.input != nil, let node = reader["input"] { checkReferences(step.input ?? "", node) }
+        if let expect = reader["expect"] { step.expect = ExpectationReader(self).read(expect, of: reader.what, isRun: isRun) }
+        step.captures = readCaptures(reader)
+        if let timeout = positive(reader, "timeout") { step.timeout = timeout }
+    }
+
+    /// Reports references to unknown variables.
+    func checkReferences(_ text: String, _ node: Node) {
+        var reported: Set<String> = []
+        for name in VariableText(text).references where reported.insert(name).inserted {
+            if let problem = variables.problem(with: name) { findings.error(node, problem) }
+        }
+    }
+
+    // MARK: Actions
+
+    private func readAction(_ reader: MappingReader) -> Step.Action? {
+        let given = LabKeys.actions.filter { reader.has($0) }
+        guard given.count <= 1 else {
+            findings.error(
+                reader.keyNode(given[1]), "\(reader.what) has both \"\(given[0])\" and \"\(given[1])\"; split it into two steps")
+            return nil
+        }
+        switch given.first {
+        case "run": return readRun(reader)
+        case "fault": return readFault(reader).map { .fault($0) }
+        case "wait": return reader.duration("wait").map { .wait($0) }
+        case "checkpoint":
+            guard let name = readCheckpoint(reader, "checkpoint") else { return nil }
+            guard !Names.isStepCheckpoint(name) else {
+                findings.error(
+                    reader["checkpoint"] ?? reader.node,
+                    "\"\(name)\" is reserved for lab run --checkpoint-steps; choose another name")
+                return nil
+            }
+            return .checkpoint(name)
+        case "rewind": return readCheckpoint(reader, "rewind").map { .rewind($0) }
+        case "suspend": return isTrue(reader, "suspend") ? .suspend : nil
+        case "resume": return isTrue(reader, "resume") ? .resume : nil
+        default:
+            // A learner may only have to read, or to wait.
+            if reader.has("text") || reader.raw("expect").map(hasProbe) ?? false { return .check }
+            findings.error(
+                reader.node,
+                "\(reader.what) does nothing: it needs \"run\", \"fault\", \"wait\", \"checkpoint\", \"rewind\", \"suspend\", "
+                    + "\"resume\" or an \"expect\" with \"http\"")
+            return nil
+        }
+    }
+
+    private func readRun(_ reader: MappingReader) -> Step.Action? {
+        guard let command = reader.string("run"), let node = reader["run"] else { return nil }
+        checkReferences(command, node)
+        findings.checkTypography(ofCommand: node)
+        return readPlace(reader).map { .run(command, on: $0) }
+    }
+
+    private func readCheckpoint(_ reader: MappingReader, _ key: String) -> String? {
+        guard let name = reader.string(key), let node = reader[key] else { return nil }
+        guard Names.isCheckpoint(name) else {
+            findings.error(node, "\"\(name.prefix(80))\" is not a valid checkpoint name: \(Names.checkpointRule)")
+            return nil
+        }
+        return name
+    }
+
+    /// Reads `suspend: true` and `resume: true`, which allow no other value.
+    private func isTrue(_ reader: MappingReader, _ key: String) -> Bool {
+        guard let value = reader.bool(key) else { return false }
+        if !value { findings.error(reader[key] ?? reader.node, "\"\(key)\" of \(reader.what) can only be true") }
+        return value
+    }
+
+    private func hasProbe(_ node: Node) -> Bool {
+        guard case .mapping(let mapping) = node else { return false }
+        return mapping.contains { Expectation.Key(rawValue: $0.key.scalar?.string ?? "")?.needsCommand == false }
+    }
+
+    private func readPlace(_ reader: MappingReader) -> Step.Place? {
+        guard reader.has("on") else {
+            findings.error(reader.node, "\(reader.what) does not say where it runs; add on: host or on: MACHINE")
+            return nil
+        }
+        guard let place = reader.string("on"), let node = reader["on"] else { return nil }
+        if place == "host" { return .host }
+        return machine(place, node, reader.what).map { .machine($0) }
+    }
+
+    private func machine(_ name: String, _ node: Node, _ what: String) -> String? {
+        if topology.machine(name) != nil { return name }
+        let meant = Spelling.closest(to: name, among: topology.machines.map(\.name) + ["host"])
+        findings.error(node, "\(what): the lab has no machine \"\(name)\"" + (meant.map { "; did you mean \"\($0)\"?" } ?? ""))
+        return nil
+    }
+
+    // MARK: Repetition and deadlines
+
+    private func positive(_ reader: MappingReader, _ key: String) -> Duration? {
+        guard let duration = reader.duration(key) else { return nil }
+        if duration <= .zero, let node = reader[key] { findings.error(node, "\"\(key)\" of \(reader.what) must be more than 0") }
+        return duration
+    }
+
+    /// Reads `until: 60s`, or a mapping with `within` and `every`.
+    private func readUntil(_ reader: MappingReader) -> Until? {
+        guard let node = reader["until"] else { return nil }
+        if node.scalar != nil { return positive(reader, "until").map { Until(within: $0) } }
+        guard let until = MappingReader(node, what: "\"until\" of \(reader.what)", keys: LabKeys.until, findings: findings) else {
+            return nil
+        }
+        guard until.require("within"), let within = positive(until, "within") else { return nil }
+        return Until(within: within, every: positive(until, "every") ?? Until.defaultPause)
+    }
+
+    /// Reads `repeat: 10`, or a mapping with `times` and `every`.
+    private func readRepetition(_ reader: MappingReader) -> Repetition {
+        guard let node = reader["repeat"] else { return .init() }
+        if node.scalar != nil { return .init(times: reader.integer("repeat", in: 1...10000) ?? 1) }
+        guard let repetition = MappingReader(node, what: "\"repeat\" of \(reader.what)", keys: LabKeys.repeat, findings: findings)
+        else { return .init() }
+        if !repetition.has("times") { findings.error(node, "\(repetition.what) has no \"times\"") }
+        return .init(times: repetition.integer("times", in: 1...10000) ?? 1, every: repetition.duration("every") ?? .zero)
+    }
+
+    private static func defaultName(of action: Step.Action?, number: Int) -> String {
+        switch action {
+        case .run(let command, _):
+            String(command.split(separator: "\n").first?.trimmingPrefix { $0 == " " } ?? "step \(number)")
+        case .fault(let fault): "\(fault.verb.rawValue) \(fault.machines.joined(separator: ", "))"
+        case .wait(let duration): "wait \(duration.brief)"
+        case .checkpoint(let name): "checkpoint \(name)"
+        case .rewind(let name): "rewind \(name)"
+        case .suspend: "suspend"
+        case .resume: "resume"
+        case .check, .type, nil: "step \(number)"
+        }
+    }
+}
+
+extension StepReader {
+    /// Reads `capture: {NAME: PATTERN}` and `capture: {NAME: {pattern | table | whole, from}}`.
+    private func readCaptures(_ reader: MappingReader) -> [Capture] {
+        guard let node = reader["capture"] else { return [] }
+        return findings.pairs(node, "\"capture\" of \(reader.what)").compactMap { name, value in
+            let what = "capture \"\(name)\" of \(reader.what)"
+            guard Names.isVariable(name) else {
+                findings.error(value, "\"\(name)\" is not a valid variable name: \(Names.variableRule)")
+                return nil
+            }
+            if topology.variables[name] != nil {
+                findings.error(value, "\(what) has the same name as a constant in \"variables\"")
+            }
+            if value.scalar != nil {
+                return findings.pattern(value, what).map { Capture(name, .pattern($0)) }
+            }
+            guard let capture = MappingReader(value, what: what, keys: LabKeys.capture, findings: findings) else { return nil }
+            return readSource(capture).map {
+                Capture(name, $0, from: capture.choice("from", OutputSelection.self) ?? .stdout)
+            }
+        }
+    }
+
+    private func readSource(_ capture: MappingReader) -> Capture.Source? {
+        let given = ["pattern", "table", "whole"].filter { capture.has($0) }
+        guard given.count == 1 else {
+            findings.error(capture.node, "\(capture.what) needs one of pattern, table and whole")
+            return nil
+        }
+        switch given[0] {
+        case "pattern": return capture.pattern("pattern").map { .pattern($0) }
+        case "table":
+            guard let table = capture.mapping("table", "\"table\" of \(capture.what)", keys: LabKeys.captureTable) else {
+                return nil
+            }
+            guard table.require("column"), let column = table.string("column") else { return nil }
+            return .cell(row: ExpectationReader(self).cells(table, "where"), column: column)
+        default:
+            if capture.bool("whole") == false, let node = capture["whole"] {
+                findings.error(node, "\"whole\" of \(capture.what) can only be true")
+            }
+            return .whole
+        }
+    }
+}
+
+extension StepReader {
+    private func readFault(_ reader: MappingReader) -> Fault? {
+        guard let fault = reader.mapping("fault", "\"fault\" of \(reader.what)", keys: LabKeys.fault) else { return nil }
+        let verbs = Fault.Verb.allCases.filter { fault.has($0.rawValue) }
+        guard verbs.count == 1, let verb = verbs.first else {
+            if !findings.hasErrors || verbs.count > 1 {
+                let names = Fault.Verb.allCases.map(\.rawValue).joined(separator: ", ")
+                findings.error(
+                    fault.node, "\"fault\" of \(reader.what) needs one of these keys, with the affected machines: \(names)")
+            }
+            return nil
+        }
+        guard let node = fault[verb.rawValue] else { return nil }
+        let machines = readMachines(node, verb.rawValue, reader.what)
+        if machines.isEmpty, !findings.hasErrors {
+            findings.error(node, "\"\(verb.rawValue)\" of \(reader.what) names no machine")
+        }
+        var (others, settings) = ([String](), [Fault.Setting: String]())
+        for setting in Fault.Setting.all where fault.has(setting.name) {
+            let namesMachines = setting == .from || setting == .to
+            if namesMachines, let node = fault[setting.name] { others = readMachines(node, setting.name, reader.what) }
+            settings[setting] = namesMachines ? "" : fault.string(setting.name) ?? ""
+        }
+        do {
+            var result = try Fault(verb, machines, settings)
+            result.others = others
+            return result
+        } catch {
+            let key = error.setting?.name ?? verb.rawValue
+            findings.error(fault[key] ?? fault.node, "\"\(key)\" of \(reader.what) \(error.reason)")
+            return nil
+        }
+    }
+
+    /// Reads names of machines, and `all`, `managers` and `workers`.
+    private func readMachines(_ node: Node, _ key: String, _ what: String) -> [String] {
+        findings.strings(node, "\"\(key)\"").flatMap { name in
+            guard topology.machine(name) == nil, ["all", "managers", "workers"].contains(name) else {
+                return machine(name, node, what).map { [$0] } ?? []
+            }
+            return (try? MachineSelection(name).machines(of: topology)) ?? []
+        }
+    }
+}
+
+/// Reads what a step says to learners: `text`, `hint` and `check`.
+extension StepReader {
+    /// - Returns: nil for a step without text, which `lab` does itself.
+    private func readExercise(_ reader: MappingReader, solution: Step.Action?) -> Exercise? {
+        guard reader.has("text") else {
+            for key in ["hint", "check"] where reader.has(key) {
+                findings.error(
+                    reader.keyNode(key), "\"\(key)\" of \(reader.what) needs a \"text\"; without one, lab does the step itself")
+            }
+            return nil
+        }
+        guard let node = reader["text"], let text = findings.localizedText(node, "\"text\" of \(reader.what)") else { return nil }
+        let hasCommand = if case .run = solution { true } else { false }
+        for version in text.versions { checkReferences(version.text, node, hasSolution: hasCommand) }
+        let exercise = Exercise(text, hints: readHints(reader), checks: readChecks(reader))
+        let translated = [(reader.raw("hint"), exercise.hints), (reader.raw("check"), exercise.checks.compactMap(\.missing))]
+        for (node, texts) in translated {
+            let languages = Set(text.languages)
+            guard let node,
+                let part = texts.first(where: { !Set($0.languages).isSuperset(of: languages) && !$0.languages.isEmpty })
+            else { continue }
+            let missing = languages.subtracting(part.languages).sorted().joined(separator: ", ")
+            findings.warning(node, "\(reader.what) has a text in \(missing), but not all of its hints and messages have")
+        }
+        return exercise
+    }
+
+    private func checkReferences(_ text: String, _ node: Node, hasSolution: Bool) {
+        let solution = "${\(Exercise.solutionVariable)}"
+        if hasSolution { return checkReferences(text.replacing(solution, with: ""), node) }
+        guard VariableText(text).references.contains(Exercise.solutionVariable),
+            topology.variables[Exercise.solutionVariable] == nil
+        else { return checkReferences(text, node) }
+        findings.error(node, "\(solution) stands for the command of the step, but the step has no \"run\"")
+    }
+
+    /// Reads one hint or a list of them, or a mapping from languages to either.
+    private func readHints(_ reader: MappingReader) -> [LocalizedText] {
+        guard let node = reader["hint"] else { return [] }
+        let what = "\"hint\" of \(reader.what)"
+        let hints: [LocalizedText]
+        switch node {
+        case .sequence(let sequence): hints = sequence.compactMap { findings.localizedText($0, "an entry of \(what)") }
+        case .mapping:
+            let byLanguage = findings.languages(node, what).map { ($0, findings.strings($1, what)) }
+            hints = (0..<(byLanguage.map(\.1.count).max() ?? 0)).map { index in
+                LocalizedText(
+                    versions: byLanguage.compactMap { language, texts in
+                        texts.indices.contains(index) ? .init(language: language, text: texts[index]) : nil
+                    })
+            }
+        default: hints = findings.localizedText(node, what).map { [$0] } ?? []
+        }
+        for version in hints.flatMap(\.versions) { checkReferences(version.text, node) }
+        return hints
+    }
+
+    /// Reads one check or a list of them.
+    private func readChecks(_ reader: MappingReader) -> [Check] {
+        guard let node = reader["check"] else { return [] }
+        guard case .sequence(let sequence) = node else {
+            return readCheck(node, "\"check\" of \(reader.what)").map { [$0] } ?? []
+        }
+        return sequence.enumerated().compactMap { readCheck($1, "check \($0 + 1) of \(reader.what)") }
+    }
+
+    private func readCheck(_ node: Node, _ what: String) -> Check? {
+        guard let reader = MappingReader(node, what: what, keys: LabKeys.check, findings: findings) else { return nil }
+        let isRun = reader.has("run")
+        guard isRun || reader.has("expect") else {
+            findings.error(node, "\(what) examines nothing: it needs \"run\", or an \"expect\" with \"http\"")
+            return nil
+        }
+        var probe = Step(name: what, line: node.mark?.line ?? 0, action: .check, timeout: Self.probeTimeout)
+        if isRun {
+            guard let action = readRun(reader) else { return nil }
+            probe.action = action
+        }
+        readOutcome(reader, isRun: isRun, into: &probe)
+        let missing = reader["missing"].flatMap { findings.localizedText($0, "\"missing\" of \(what)") }
+        if let missing, let node = reader["missing"] { for version in missing.versions { checkReferences(version.text, node) } }
+        return Check(probe, missing: missing)
+    }
+
+    /// A check is repeated anyway.
+    private static let probeTimeout = Duration.seconds(60)
+}

@@ -1,0 +1,99 @@
+# shellcheck shell=bash
+# Applies the faults of a machine. Timers run this program again when one of them ends.
+#
+# FaultProgram appends the scripts of all kinds, the array PARTS with the names of the machine's parts, and the array PLAN. That has
+# three words for each row: the second at which the row ends, a part, and its value until then. Rows that end at 0 are for begin_PART.
+set -eu
+FOLDER=/run/lab-faults
+# Temporary files must not need the disk.
+export TMPDIR=$FOLDER
+DISK_NUMBERS=/sys/block/vda/dev
+
+fail() {
+    echo "$*" >&2
+    exit 1
+}
+
+is_container() { systemd-detect-virt --quiet --container; }
+
+check_disk() {
+    ! is_container || fail 'a container shares the disk of its host; create the lab without --light'
+    [[ -r $DISK_NUMBERS && -e /sys/fs/cgroup/system.slice/io.max ]] || fail 'the machine has another disk than those of lab'
+}
+
+# The kernel keeps 15 characters of a process's name.
+check_process() { # NAME
+    systemctl is-active --quiet "$1" || pgrep -x -- "${1:0:15}" >/dev/null || fail "there is neither a unit nor a process \"$1\""
+}
+
+# Sends a signal to a unit's processes, or to those with this name.
+signal() { # SIGNAL NAME [main]
+    if systemctl is-active --quiet "$2"; then
+        systemctl kill --kill-whom="${3:-all}" --signal="$1" "$2"
+    else
+        pkill "-$1" -x -- "${2:0:15}" || :
+    fi
+}
+
+value() { # PART SECONDS since the begin
+    local row
+    for ((row = 0; row < ${#PLAN[@]}; row += 3)); do
+        [[ ${PLAN[row + 1]} == "$1" ]] && ((PLAN[row] > $2)) || continue
+        printf %s "${PLAN[row + 2]}"
+        return
+    done
+}
+
+# Applies a value that differs from the current one.
+apply() { # PART VALUE
+    local file=$FOLDER/$1
+    [[ $2 != "$(cat "$file" 2>/dev/null)" ]] || return 0
+    # If the change fails, the next attempt repeats it.
+    echo changing >"$file"
+    "set_$1" "$2"
+    printf %s "$2" >"$file"
+}
+
+apply_all() {
+    local now part status=0
+    read -r now _ </proc/uptime
+    now=$((${now%.*} - $(<$FOLDER/begin)))
+    # A part that fails does not keep others from their end.
+    set +e
+    for part in "${PARTS[@]}"; do
+        (set -e; apply "$part" "$(value "$part" $now)")
+        status=$((status | $?))
+    done
+    return $status
+}
+
+begin() {
+    local now row end=0
+    mv $FOLDER/new $FOLDER/program
+    systemctl stop 'lab-faults-*.timer' 2>/dev/null || :
+    read -r now _ </proc/uptime
+    echo "${now%.*}" >$FOLDER/begin
+    for ((row = 0; row < ${#PLAN[@]}; row += 3)); do
+        if ((PLAN[row] == 0)); then
+            "begin_${PLAN[row + 1]}" "${PLAN[row + 2]}"
+        elif ((PLAN[row] > end)); then
+            end=${PLAN[row]}
+            systemd-run --quiet --collect --unit="lab-faults-$now-$end" --on-active="$((end + 1))" --timer-property=AccuracySec=100ms \
+                --property=Restart=on-failure --property=RestartSec=5 bash $FOLDER/program continue
+        fi
+    done
+    apply_all
+}
+
+main() {
+    # A function that runs as a unit of its own, without the lock.
+    if [[ $1 == call ]]; then "$2"; exit; fi
+    exec 9>$FOLDER/lock
+    flock 9
+    case $1 in
+    check) for need in "${@:2}"; do "check_${need%%:*}" "${need#*:}"; done ;;
+    kill) signal KILL "$2" main ;;
+    begin) begin ;;
+    continue) apply_all ;;
+    esac
+}

@@ -1,0 +1,23 @@
+# shellcheck shell=bash
+# The functions of SlowFault, for faults.sh.
+check_netem() {
+    if ! tc qdisc replace dev lo root netem 2>/dev/null; then
+        local advice='create the machine again with the present image'
+        ! is_container || advice='light machines share the kernel of this computer, so create the lab without --light'
+        fail "the kernel has no netem, which delays and loses packets; $advice"
+    fi
+    tc qdisc delete dev lo root
+}
+
+set_queues() { # COMMANDS
+    tc qdisc delete dev eth0 root 2>/dev/null || :
+    [[ -z $1 ]] || tc -batch - <<<"$1"
+}
+
+set_rate() { # BYTES per second
+    # The engine creates the group of its containers when it needs it.
+    mkdir -p /sys/fs/cgroup/docker
+    for group in system.slice docker; do
+        echo "$(<"$DISK_NUMBERS") rbps=${1:-max} wbps=${1:-max}" >/sys/fs/cgroup/$group/io.max
+    done
+}

@@ -1,0 +1,16 @@
+import Foundation
+
+extension String {
+    /// Formats the text for messages: in quotes, on one line, truncated.
+    package func quoted(limit: Int = 120) -> String {
+        let flat = replacing("\n", with: "⏎")
+        return flat.count <= limit ? "\"\(flat)\"" : "\"\(flat.prefix(limit))…\""
+    }
+
+    package var nonEmptyLines: [String] { split { $0.isNewline }.map(String.init).filter { !$0.allSatisfy(\.isWhitespace) } }
+
+    /// The text with no-break spaces replaced, as in lab files (``LabFileText``).
+    var withPlainSpaces: String {
+        contains("\u{A0}") || contains("\u{202F}") ? replacing(#/[\u{A0}\u{202F}]/#, with: " ") : self
+    }
+}

@@ -1,0 +1,88 @@
+/// One action of a lab and the expected result.
+public struct Step: Sendable, Equatable {
+    public enum Place: Sendable, Equatable {
+        case host
+        case machine(String)
+    }
+    public enum Action: Sendable, Equatable {
+        /// A shell command.
+        case run(String, on: Place)
+        case fault(Fault)
+        case wait(Duration)
+        /// Saves the state of all machines under a name.
+        case checkpoint(String)
+        /// Returns all machines to a checkpoint.
+        case rewind(String)
+        case suspend
+        case resume
+        /// Checks the expectations without an action.
+        case check
+        /// Commands that a learner types into open shells. Only lessons of other platforms have such steps.
+        case type([TypedCommand])
+
+        /// Why the action needs virtual machines; nil if containers can do it, too.
+        package var conflictWithContainers: String? {
+            switch self {
+            case .checkpoint, .rewind, .suspend, .resume: "the memory of containers cannot be saved"
+            case .fault(let fault): fault.conflictWithContainers
+            case .run, .wait, .check, .type: nil
+            }
+        }
+    }
+    public enum OnFailure: String, Sendable, Equatable, CaseIterable { case stop, `continue` }
+
+    public var name: String
+    /// Line in the lab file, starting at 1.
+    public var line: Int
+    public var action: Action
+    public var input: String?
+    public var expect: Expectation
+    /// Retries the step until it passes or this deadline expires.
+    public var until: Until?
+    public var repetition: Repetition
+    public var captures: [Capture]
+    public var onFailure: OnFailure
+    /// Time limit for one command.
+    public var timeout: Duration
+    /// The part for learners; nil if `lab` always does the step itself.
+    public var exercise: Exercise?
+
+    public static let defaultTimeout = Duration.seconds(300)
+
+    public init(
+        name: String, line: Int = 0, action: Action, input: String? = nil, expect: Expectation = .init(),
+        until: Until? = nil, repetition: Repetition = .init(), captures: [Capture] = [], onFailure: OnFailure = .stop,
+        timeout: Duration = Step.defaultTimeout
+    ) {
+        self.name = name
+        self.line = line
+        self.action = action
+        self.input = input
+        self.expect = expect
+        self.until = until
+        self.repetition = repetition
+        self.captures = captures
+        self.onFailure = onFailure
+        self.timeout = timeout
+    }
+
+    /// All variables in the texts of the step.
+    package var references: [String] {
+        var texts = [input ?? ""] + expect.conditions.flatMap { $0.texts }
+        if case .run(let command, _) = action { texts.append(command) }
+        if case .type(let commands) = action { texts += commands.map(\.text) }
+        for case .cell(let row, _) in captures.map(\.source) { texts += row.compactMap(\.text) }
+        return texts.flatMap { VariableText($0).references }
+    }
+}
+
+/// The number of runs per attempt and the pause between them.
+public struct Repetition: Sendable, Equatable {
+    public var times: Int
+    public var every: Duration
+
+    public init(times: Int = 1, every: Duration = .zero) {
+        self.times = times
+        self.every = every
+    }
+}

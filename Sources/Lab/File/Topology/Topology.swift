@@ -1,0 +1,81 @@
+import MachineCore
+
+/// A lab as described by its file, after inheritance and name patterns are resolved.
+public struct Topology: Sendable {
+    public var name: String
+    /// The description in the file; may be empty.
+    public var summary: LocalizedText
+    public var orchestrator: Orchestrator
+    /// Creates containers instead of virtual machines.
+    public var isLight = false
+    /// True for lessons of other platforms, whose readers are root.
+    public var usesRoot = false
+    /// The subnet of the machines; nil for the driver's default.
+    public var network: IPv4Subnet?
+    /// In file order.
+    public var machines: [TopologyMachine]
+    /// Images of this computer that the machines need: names, or paths of archives.
+    public var images: [String] = []
+    public var imageOrder = ImageOrder.publicFirst
+    /// Constants for `${name}` in steps.
+    public var variables: [String: String]
+    public var steps: [Step]
+
+    public init(
+        name: String, summary: LocalizedText = "", orchestrator: Orchestrator = .swarmd, network: IPv4Subnet? = nil,
+        machines: [TopologyMachine], variables: [String: String] = [:], steps: [Step] = []
+    ) {
+        self.name = name
+        self.summary = summary
+        self.orchestrator = orchestrator
+        self.network = network
+        self.machines = machines
+        self.variables = variables
+        self.steps = steps
+    }
+
+    public func machine(_ name: String) -> TopologyMachine? { machines.first { $0.name == name } }
+
+    /// The machines that `lab up` adds to the swarm.
+    public var members: [TopologyMachine] { machines.filter { $0.role != .none } }
+    public var managers: [TopologyMachine] { machines.filter { $0.role == .manager } }
+    public var workers: [TopologyMachine] { machines.filter { $0.role == .worker } }
+
+    /// True if containers cannot do all steps.
+    public var needsVirtualMachines: Bool { steps.contains { $0.action.conflictWithContainers != nil } }
+
+    /// True if the lab has exercises for learners.
+    public var isLesson: Bool { steps.contains { $0.exercise != nil } }
+
+    /// The languages in which the exercises are written.
+    public var languages: [String] { steps.lazy.compactMap { $0.exercise?.text.languages }.first { !$0.isEmpty } ?? [] }
+
+    /// Warnings about captured values that a command gets only if they have no special characters.
+    public var lostValues: [Diagnostic] {
+        let captured = Set(steps.flatMap(\.captures).map(\.variable))
+        return steps.flatMap { [$0] + ($0.exercise?.checks.map(\.probe) ?? []) }.flatMap { step -> [Diagnostic] in
+            guard case .run(let source, _) = step.action else { return [] }
+            let text = VariableText(source)
+            let command = text.filled { variables[$0] ?? "${\(ShellData.variable(for: $0))}" }
+            return captured.intersection(text.references).sorted().filter {
+                ShellData.loses(ShellData.variable(for: $0), in: command)
+            }
+            .map {
+                Diagnostic(
+                    .warning, line: step.line, column: 1,
+                    "${\($0)} is in single quotes for a program that may run them as code, so a value with spaces or special "
+                        + "characters would not reach it; use double quotes, or pass the value in \"input\"")
+            }
+        }
+    }
+
+    /// The request that creates a machine, including the settings of the whole lab.
+    package func request(for machine: TopologyMachine) -> CreateRequest {
+        var request = machine.request
+        request.cidr = network
+        request.orchestrator = orchestrator
+        request.isLight = isLight
+        request.imageOrder = imageOrder
+        return request
+    }
+}

@@ -1,0 +1,151 @@
+import Foundation
+import LabFile
+import MachineCore
+import Processes
+
+/// Runs `lab` on another computer as if it were here: with the files of the current folder, its output and its exit status.
+public struct RemoteLab: Sendable {
+    public let connection: HostConnection
+    /// The version of Swarmlab on the host; nil if it has none.
+    public let version: String?
+    /// The host's folder for copies.
+    private let uploads: String
+    /// The digests of the folders that the host has, by their names there.
+    private let copies: [Substring: Substring]
+    private let folder: URL
+    private let environment: [String: String]
+
+    /// Connects to the host.
+    ///
+    /// - Parameters:
+    ///   - folder: the current folder.
+    ///   - environment: of the user.
+    public init(_ connection: HostConnection, folder: URL, environment: [String: String]) async throws {
+        self.connection = connection
+        self.folder = folder.standardizedFileURL
+        self.environment = environment
+        let lines = try await connection.open(asks: true, question: Self.script(["list"])).split(separator: "\n")
+        guard let uploads = lines.first(where: { $0.hasPrefix("uploads:") })?.dropFirst(8) else {
+            throw LabError("\(connection.host) gave an unexpected answer; try: ssh \(connection.host) lab --version")
+        }
+        self.uploads = String(uploads)
+        let sums = lines.compactMap { $0.wholeMatch(of: /([A-Za-z0-9.-]+)\.sum:([0-9a-f]+)/) }
+        copies = Dictionary(sums.map { ($0.1, $0.2) }) { first, _ in first }
+        version = lines.first { !$0.contains(":") }.map(String.init)
+    }
+
+    /// Variables that apply to labs wherever they are.
+    private static let variables = [
+        "MACHINE_LIGHT", "MACHINE_ORCHESTRATOR", "LAB_INSTANCE", "NO_COLOR", "LANG", "LC_ALL", "LC_MESSAGES", "LANGUAGE",
+        "GITHUB_ACTIONS",
+    ]
+
+    /// A command on the host, and what it needs to be interrupted.
+    public struct Call: Sendable {
+        /// Runs `lab` in the copy of the folder.
+        public var script: String
+        /// Why some files were not sent; nil if all were.
+        public var note: String?
+        /// The name of a file with the process ID.
+        fileprivate var id: String
+        fileprivate var copy: String
+        fileprivate var results: [String]
+    }
+
+    private static func script(_ arguments: [String]) -> String { ShellScript(PackageResources.uploads_sh).text(with: arguments) }
+
+    /// Sends the files that a command can use.
+    ///
+    /// - Parameters:
+    ///   - words: the arguments of `lab`.
+    ///   - reads: those that may name files of this computer.
+    ///   - writes: the files and folders to fetch afterwards.
+    public func prepare(_ words: [String], reads: [String], writes: [String]) async throws -> Call {
+        // The paths there, by those here.
+        var paths: [String: String] = [:]
+        var (named, copies) = ([String](), [URL: String]())
+        for path in writes {
+            guard let inside = pathInFolder(path) else {
+                throw LabError("\(path): with --host, results can only go to the current folder; name a path in it")
+            }
+            paths[path] = inside
+        }
+        for path in reads where !path.isEmpty && FileManager.default.fileExists(atPath: url(path).path) {
+            if let inside = pathInFolder(path), inside != "." {
+                named.append(inside)
+                paths[path] = path.hasPrefix("/") ? inside : path
+            } else {
+                paths[path] = try await send(url(path), &copies)
+            }
+        }
+        let end = words.firstIndex(of: "--") ?? words.endIndex
+        let arguments = words.enumerated().map { index, word in
+            guard (1..<end).contains(index) else { return word }
+            guard let option = word.wholeMatch(of: /(-[^=]+=)(.*)/) else { return paths[word] ?? word }
+            return paths[String(option.2)].map { option.1 + $0 } ?? word
+        }
+        let folder = LabFolder(folder, named: named, home: home)
+        try await send(folder, isNeeded: !named.isEmpty)
+        let values = Self.variables.compactMap { name in environment[name].map { "\(name)=\($0)" } }
+        let (id, results) = (".\(UUID().uuidString)", writes.compactMap(pathInFolder).map { "./\($0)" })
+        let script = Self.script(
+            ["run", folder.copyName, id, results.isEmpty ? "no" : "yes", "env", "LAB_HOST=localhost"] + values + ["lab"]
+                + arguments)
+        let note =
+            folder.isPartial && !named.isEmpty
+            ? "Only \(folder.files.joined(separator: ", ")) went to \(connection.host): \(folder.folder.path) is your home, or has more than "
+                + "\(LabFolder.maxSize >> 20) MB. Put the lab into a folder of its own to send everything that it uses" : nil
+        return Call(script: script, note: note, id: id, copy: folder.copyName, results: results)
+    }
+
+    /// Copies new files that the command was asked for, such as reports, and forgets the call.
+    public func finish(_ call: Call) async throws {
+        guard !call.results.isEmpty else { return }
+        try await connection.receive(Self.script(["results", call.copy, call.id] + call.results), into: folder)
+    }
+
+    /// Interrupts the command as Ctrl-C does.
+    public func interrupt(_ call: Call) async { _ = try? await connection.run(Self.script(["interrupt", call.id])) }
+
+    // MARK: Files
+
+    private func url(_ path: String) -> URL { URL(filePath: path, relativeTo: folder).standardizedFileURL }
+
+    /// Returns a path relative to the current folder; nil for one outside of it.
+    private func pathInFolder(_ path: String) -> String? {
+        let path = url(path).path
+        return path == folder.path ? "." : path.hasPrefix(folder.path + "/") ? String(path.dropFirst(folder.path.count + 1)) : nil
+    }
+
+    /// Sends a lab file with everything beside it.
+    ///
+    /// - Returns: its path on the host.
+    package func path(of lab: URL) async throws -> String {
+        var copies: [URL: String] = [:]
+        return try await send(lab, &copies)
+    }
+
+    private var home: URL { environment["HOME"].map { URL(filePath: $0) } ?? FileManager.default.homeDirectoryForCurrentUser }
+
+    /// Sends a file outside of the current folder. Lab files can use others beside them.
+    private func send(_ path: URL, _ copies: inout [URL: String]) async throws -> String {
+        let parent = path.deletingLastPathComponent()
+        if copies[parent] == nil {
+            var files = LabFolder(parent, named: [path.lastPathComponent], home: home)
+            if !["yaml", "yml"].contains(path.pathExtension.lowercased()) { files = files.only(path.lastPathComponent) }
+            try await send(files, isNeeded: true)
+            copies[parent] = files.copyName
+        }
+        return "\(uploads)/\(copies[parent] ?? "")/\(path.lastPathComponent)"
+    }
+
+    /// Sends a folder, unless the host has it already.
+    private func send(_ folder: LabFolder, isNeeded: Bool) async throws {
+        guard
+            isNeeded || folder.files.contains(where: { $0.lowercased().hasSuffix(".yaml") || $0.lowercased().hasSuffix(".yml") })
+        else { return }
+        let digest = folder.digest
+        guard copies[folder.copyName[...]] != digest[...] else { return }
+        try await connection.send(folder.files, in: folder.folder, to: Self.script(["receive", folder.copyName, digest]))
+    }
+}

@@ -1,0 +1,101 @@
+import Foundation
+import LabFakes
+import Testing
+
+@testable import LabCore
+@testable import LabFile
+
+struct FaultListTests {
+    static func fault(_ verb: Fault.Verb, _ machines: [String], _ settings: [Fault.Setting: String] = [:]) throws -> Fault {
+        var fault = try Fault(verb, machines, settings)
+        fault.others = (settings[.from] ?? settings[.to])?.split(separator: ",").map(String.init) ?? []
+        return fault
+    }
+
+    static let file = "name: t\nmachines: {a: manager, b: worker, c: worker}\n"
+
+    @Test func `healing one machine leaves the faults of others`() async throws {
+        let lab = LabFixture()
+        defer { lab.end() }
+        _ = try await lab.up(Self.file)
+        let workspace = try lab.workspace(Self.file)
+        let list = FaultList(workspace)
+        try await Self.fault(.cut, ["a", "b"], [.from: "c"]).apply(to: workspace)
+        try await list.heal(["a"])
+        #expect(list.all().map(\.fault.description) == ["cut b --from c"])
+        try await list.heal(["c"])
+        #expect(list.all() == [])
+        // Everyone else.
+        try await Self.fault(.cut, ["a"]).apply(to: workspace)
+        try await list.heal(["b"])
+        #expect(list.all().map(\.fault.description) == ["cut a --from c"])
+    }
+
+    @Test func `simultaneous faults are all recorded`() async throws {
+        let lab = LabFixture()
+        defer { lab.end() }
+        _ = try await lab.up(Self.file)
+        let workspace = try lab.workspace(Self.file)
+        try await forEachConcurrently(Array(1...20), limit: 20) { number in
+            var fault = try Self.fault(.fill, ["a"])
+            fault.name = "\(number)"
+            try await fault.apply(to: workspace)
+        }
+        #expect(FaultList(workspace).all().count == 20)
+        try await FaultList(workspace).heal(named: "7")
+        #expect(Set(FaultList(workspace).all().compactMap(\.fault.name)) == Set((1...20).map { "\($0)" }).subtracting(["7"]))
+    }
+
+    @Test func `a fault that one machine cannot have changes none`() async throws {
+        let lab = LabFixture(
+            FakeFleet(onMachine: { name, command in
+                let isRefused = name == "b" && command.contains("check netem")
+                return CommandResult(status: isRefused ? 1 : 0, stdout: "", stderr: isRefused ? "no netem" : "")
+            }))
+        defer { lab.end() }
+        _ = try await lab.up(Self.file)
+        let workspace = try lab.workspace(Self.file)
+        let error = await #expect(throws: LabError.self) {
+            try await Self.fault(.slow, ["a"], [.delay: "1s"]).apply(to: workspace)
+        }
+        #expect(error?.description.contains("b: no netem") ?? false)
+        #expect(FaultList(workspace).all() == [])
+        #expect(!lab.fleet.calls.contains { $0.contains("begin") })
+    }
+
+    @Test func `containers keep this computer's clock and disk`() async throws {
+        let lab = LabFixture()
+        defer { lab.end() }
+        _ = try await lab.up(Self.file)
+        var topology = try lab.workspace(Self.file).topology
+        topology.isLight = true
+        let workspace = Workspace(
+            topology: topology, file: lab.root.appending(path: "x.yaml"), source: Self.file, fleet: lab.fleet, store: lab.store)
+        for fault in [
+            try Self.fault(.clock, ["a"], [.ahead: "1h"]), try Self.fault(.fill, ["a"]),
+            try Self.fault(.slow, ["a"], [.disk: "1M"]),
+        ] {
+            let error = await #expect(throws: LabError.self) { try await fault.apply(to: workspace) }
+            #expect(error?.description.contains("share this computer's") ?? false)
+        }
+        #expect(!lab.fleet.calls.contains { $0.contains("lab-faults") })
+    }
+
+    @Test func `a rewind brings back the faults of the checkpoint, for the rest of their time`() async throws {
+        let lab = LabFixture()
+        defer { lab.end() }
+        _ = try await lab.up(Self.file)
+        let workspace = try lab.workspace(Self.file)
+        let (list, checkpoints) = (FaultList(workspace), LabCheckpoints(workspace, timeout: .seconds(2)))
+        _ = try await checkpoints.create("healthy")
+        try await Self.fault(.pause, ["b"], [.process: "docker", .time: "60s"]).apply(to: workspace)
+        _ = try await checkpoints.create("broken")
+        try await list.heal()
+        _ = try await checkpoints.rewind(to: "broken")
+        #expect(list.all().map(\.fault.description) == ["pause b --process docker"])
+        let entry = try #require(list.all().first)
+        #expect(entry.end.timeIntervalSinceNow <= 60)
+        _ = try await checkpoints.rewind(to: "healthy")
+        #expect(list.all() == [])
+    }
+}

@@ -17,7 +17,7 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 # Test environments need root. Everything is built as the user.
 AS_ROOT = scripts/as-root
 
-.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format lint clean
+.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
@@ -53,7 +53,7 @@ build: setup page ## build the programs in bin/
 # The folder `page` exists, but only the script knows whether it is complete.
 .PHONY: page
 page: setup
-	@scripts/page-terminal
+	@scripts/build/page-terminal
 
 LINK_PROGRAMS = mkdir -p bin && ln -sfn machine bin/docker-machine \
 	&& for program in $(PROGRAMS); do ln -sfn "$$(realpath $(1))/$$program" bin/$$program; done
@@ -70,8 +70,8 @@ lab: libvirt images ## run the first tutorial on three machines
 	scripts/with-libvirt bin/lab run labs/tutorial-3-nodes.yaml
 
 labs: sudo images ## run every lab on virtual machines, one on a busy host, and the packages on a second computer
-	$(AS_ROOT) scripts/run-labs
-	$(AS_ROOT) scripts/run-labs --busy tutorial-3-nodes
+	$(AS_ROOT) scripts/test/labs
+	$(AS_ROOT) scripts/test/labs --busy tutorial-3-nodes
 	$(MAKE) test-host
 
 package: setup-package images ## build the packages in .build-packages: deb, rpm and tar
@@ -80,19 +80,30 @@ package: setup-package images ## build the packages in .build-packages: deb, rpm
 PREFIX ?= /usr/local
 
 install: ## install the built programs and labs: PREFIX=/usr/local, DESTDIR=
-	scripts/install-files "$(DESTDIR)$(PREFIX)"
+	scripts/build/install-files "$(DESTDIR)$(PREFIX)"
 	test -e "$(DESTDIR)$(PREFIX)/bin/docker-machine" || ln -s machine "$(DESTDIR)$(PREFIX)/bin/docker-machine"
 
+# The stages of `make test`, one after the other. In a stage, tiers joined by + run in turn, and such chains, joined by commas, at the
+# same time: most tiers mostly wait.
+STAGE_COMPILE = lint-sources,test-compile
+STAGE_BUILD = test-build+test-packages,lint-generated+test-unit
+CHAIN_MACHINES = test-node-faults+test-lab+test-bed
+CHAIN_SWARMS = test-node-services+test-node-swarm+test-hosts
+CHAIN_USERS = test-component+test-lab-faults+test-package+test-page+test-pytest
+STAGE_CLUSTERS = $(CHAIN_MACHINES),$(CHAIN_SWARMS),$(CHAIN_USERS)
+# An emulated computer needs both processors.
+STAGE_COMPUTER = test-computer,test-network
+
 test: sudo setup-tests ## run lint and the test tiers of CI
-	@scripts/test-tiers lint,test-compile test-build+test-packages,test-unit test-node-faults+test-lab+test-bed,test-node-services+test-node-swarm+test-hosts,test-component+test-lab-faults+test-package+test-page+test-pytest test-computer,test-network
+	@scripts/test/tiers $(STAGE_COMPILE) $(STAGE_BUILD) $(STAGE_CLUSTERS) $(STAGE_COMPUTER)
 
 # Tests install debug builds in machines and images, so that CI compiles all packages only once.
 TESTED = $(abspath $(SCRATCH))/for-machines
 # Only one `swift test` can use the build folder at a time, but several tiers run at once.
-TEST_BUNDLE = $(abspath scripts/run-tests) $(abspath $(SCRATCH)/$(CONFIGURATION))/swarmlabPackageTests.xctest
+TEST_BUNDLE = $(abspath scripts/test/bundle) $(abspath $(SCRATCH)/$(CONFIGURATION))/swarmlabPackageTests.xctest
 RUN_TESTS = $(TEST_BUNDLE) --no-parallel
 
-# scripts/test-tiers sets COMPILED when this was done: even without changes, it takes a minute while other tiers wait for it.
+# scripts/test/tiers sets COMPILED when this was done: even without changes, it takes a minute while other tiers wait for it.
 test-compile: setup-tests
 	$(if $(COMPILED),,swift build --build-tests $(SWIFT_FLAGS))
 
@@ -107,9 +118,11 @@ test-build: sudo test-compile page
 # These suites start other processes, need root, or need a CPU for themselves. Kernel tests create their own network namespaces.
 COMPONENTS = 'Tests\.Etcd|SimulationTests|KernelTests|ClusterNodeTests|HostShellTests|SecretFileTests|WorkerTests.*removed.tasks'
 
-test-unit: test-compile ## test logic, codecs and golden files
-	scripts/test-tiers-test
-	$(TEST_BUNDLE) --skip $(COMPONENTS) --skip 'Tests\.(Bed|Nodes|Upgrade)'
+FILTER ?=
+
+test-unit: test-compile ## test logic, codecs and golden files: FILTER=FaultTests chooses tests by a regular expression
+	$(if $(FILTER),,scripts/test/check-tiers)
+	$(TEST_BUNDLE) --skip $(COMPONENTS) --skip 'Tests\.(Bed|Nodes|Upgrade)' $(if $(FILTER),--filter '$(FILTER)')
 
 test-component: test-build ## test the store with etcd, the kernel's network rules, and simulated swarms
 	$(AS_ROOT) $(RUN_TESTS) --filter $(COMPONENTS)
@@ -119,7 +132,7 @@ LONG = 'Bed(Checkpoint|Fork|Template)Tests|BedMachineTests.*survives|BedSwarmdTe
 
 test-bed: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-bed: test-build ## test libvirt and machine with light and virtual machines
-	$(AS_ROOT) setsid --wait scripts/testbed-test
+	$(AS_ROOT) setsid --wait scripts/test/check-testbed
 	$(AS_ROOT) scripts/testbed $(RUN_TESTS) --filter 'LibvirtTests\.Bed'
 	$(AS_ROOT) scripts/in-testbed $(RUN_TESTS) --filter 'MachineCoreTests\.Bed' --skip $(LONG)
 
@@ -144,46 +157,46 @@ test-node-services test-node-faults test-node-swarm: test-node
 
 test-page: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-page: test-build ## test the page of labs in Chromium
-	$(AS_ROOT) scripts/test-page
+	$(AS_ROOT) scripts/test/page
 
 test-hosts: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-hosts: test-build ## test labs and a class on two other computers
-	$(AS_ROOT) scripts/test-hosts
+	$(AS_ROOT) scripts/test/remote-hosts
 
 test-network: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-network: test-build ## test where images come from, firewalls and taken ports
-	$(AS_ROOT) scripts/test-network
+	$(AS_ROOT) scripts/test/network
 
 test-pytest: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-pytest: test-build ## test own images and stacks, and the example of pytest-swarmlab
-	$(AS_ROOT) scripts/test-pytest
+	$(AS_ROOT) scripts/test/pytest
 
 # make test-package SUITES='bookworm trixie' chooses Debian's releases.
 SUITES ?= bookworm
 PACKAGES = $(abspath $(SCRATCH))/packages
 
-# scripts/test-tiers sets PACKAGED when this was done, because two tiers use the packages at the same time.
+# scripts/test/tiers sets PACKAGED when this was done, because two tiers use the packages at the same time.
 test-packages: test-build
 	$(if $(PACKAGED),,scripts/package $(PACKAGES))
 
 test-package: test-packages ## install the packages in a new system, and run labs there as an ordinary user
-	$(AS_ROOT) scripts/test-package $(PACKAGES) $(SUITES)
+	$(AS_ROOT) scripts/test/package $(PACKAGES) $(SUITES)
 
 test-computer: test-packages ## run a service on light machines on an emulated Debian 13 with systemd and cgroup v2
-	$(AS_ROOT) scripts/test-host $(PACKAGES) light
+	$(AS_ROOT) scripts/test/computers $(PACKAGES) light
 
 # The names of files in Tests/Computers.
 COMPUTERS ?=
 
 test-host: sudo package ## try the packages on emulated computers of all kinds: COMPUTERS='sid ufw' chooses some
-	$(AS_ROOT) scripts/test-host .build-packages $(COMPUTERS)
+	$(AS_ROOT) scripts/test/computers .build-packages $(COMPUTERS)
 
 # Before the first release, the last state that was published.
 PREVIOUS ?= $(or $(shell git describe --tags --abbrev=0 HEAD^ 2>/dev/null),483fc378)
 
 test-upgrade: export NEXT_SWARMD = $(TESTED)/swarmd
 test-upgrade: test-build ## test machines, labs and a rolling upgrade from the last release: PREVIOUS=v0.1.0 chooses another revision
-	$(AS_ROOT) scripts/test-upgrade $(PREVIOUS)
+	$(AS_ROOT) scripts/test/upgrade $(PREVIOUS)
 	@if [ -e .build-previous/images/node/root/usr/lib/swarmlab/container-init ]; then \
 		SWARMLAB_IMAGES=$(abspath .build-previous/images) SWARMLAB_SWARMD=$(abspath .build-previous/swarmd) \
 			$(AS_ROOT) scripts/nodes-bed $(RUN_TESTS) --filter 'EndToEndTests\.Upgrade'; \
@@ -206,48 +219,48 @@ LABS ?= $(filter-out $(VM_LABS) faults,$(patsubst labs/%.yaml,%,$(wildcard labs/
 
 test-lab test-lab-faults: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-lab: test-build ## run the labs on light machines: LABS=swarm-mode chooses some
-	$(AS_ROOT) scripts/run-labs --light $(LABS)
+	$(AS_ROOT) scripts/test/labs --light $(LABS)
 
 test-lab-faults: test-build ## run the lab about faults on light machines
-	$(AS_ROOT) scripts/run-labs --light faults
+	$(AS_ROOT) scripts/test/labs --light faults
 
 bench-machine: sudo setup-tests images ## measure machines and checkpoints
-	$(AS_ROOT) scripts/bench-machine
+	$(AS_ROOT) scripts/bench/machine
 
 bench-lab: sudo setup-tests images ## compare a lab with Docker's Swarm mode, by step and program
-	$(AS_ROOT) scripts/bench-lab
+	$(AS_ROOT) scripts/bench/lab
 
 bench-testing: sudo setup-tests images ## measure lab try, lab load, and a fresh swarm for each test
-	$(AS_ROOT) scripts/bench-testing
+	$(AS_ROOT) scripts/bench/testing
 
 bench-class: sudo setup-tests images ## measure a class of 12 students
-	$(AS_ROOT) scripts/bench-class
+	$(AS_ROOT) scripts/bench/class
 
 bench-swarm: sudo setup-tests images ## compare cluster operations with Docker's Swarm mode
-	$(AS_ROOT) scripts/nodes-bed scripts/bench-swarm
+	$(AS_ROOT) scripts/nodes-bed scripts/bench/swarm
 
 bench-services: sudo setup-tests images ## compare services with Docker's Swarm mode
-	$(AS_ROOT) scripts/nodes-bed scripts/bench-services
+	$(AS_ROOT) scripts/nodes-bed scripts/bench/services
 
 bench-mesh: sudo setup-tests images ## compare published ports and virtual addresses with Docker's Swarm mode
-	$(AS_ROOT) scripts/in-testbed scripts/bench-mesh --machines --runs 3
-	$(AS_ROOT) scripts/nodes-bed scripts/bench-mesh --runs 3 swarmd
+	$(AS_ROOT) scripts/in-testbed scripts/bench/mesh --machines --runs 3
+	$(AS_ROOT) scripts/nodes-bed scripts/bench/mesh --runs 3 swarmd
 
 bench-classic: sudo setup-tests images ## compare classic Swarm with a single engine
-	SWARM=bin/swarm $(AS_ROOT) scripts/nodes-bed scripts/bench-classic
+	SWARM=bin/swarm $(AS_ROOT) scripts/nodes-bed scripts/bench/classic
 
 bench-scheduler: ## measure the scheduler
 	swift run --configuration release --scratch-path $(RELEASE)/bench bench-scheduler
 
 bench-scale: sudo setup-tests images ## measure a swarm of 1,000 simulated nodes
 	$(BUILD_RELEASE) --product simulated-nodes
-	PATH="$(abspath $(RELEASE))/release:$$PATH" $(AS_ROOT) scripts/nodes-bed scripts/bench-scale
+	PATH="$(abspath $(RELEASE))/release:$$PATH" $(AS_ROOT) scripts/nodes-bed scripts/bench/scale
 
 bench-store: sudo setup-tests images ## create and remove 1,000 large configs on a manager with little memory
-	$(AS_ROOT) scripts/nodes-bed scripts/bench-store
+	$(AS_ROOT) scripts/nodes-bed scripts/bench/store
 
 bench-leaks: sudo setup-tests images ## measure what remains after 10,000 tasks
-	$(AS_ROOT) scripts/nodes-bed scripts/bench-leaks
+	$(AS_ROOT) scripts/nodes-bed scripts/bench/leaks
 
 simulate: setup ## run the simulations: SEEDS=5000 runs many, SEED=17 repeats one
 	SWARMLAB_SEEDS=$(SEEDS) SWARMLAB_SEED=$(SEED) nice swift test $(SWIFT_FLAGS) --filter 'SimulationTests'
@@ -258,11 +271,19 @@ MANY_FILES = ulimit -Sn "$$(ulimit -Hn)";
 format: ## format the sources
 	$(MANY_FILES) swift format --in-place --recursive --parallel Package.swift Sources Tests Benchmarks
 
-lint: setup-tests ## check formatting, scripts and the language of comments
+reference: test-compile ## write docs/commands.md from the help of the programs
+	scripts/generate/reference $(SCRATCH)/$(CONFIGURATION) >docs/commands.md
+
+lint: lint-sources lint-generated ## both of the following
+
+lint-generated: test-compile ## check that docs/commands.md and the code of the protocols are up to date
+	scripts/lint/generated $(SCRATCH)/$(CONFIGURATION)
+
+lint-sources: setup-tests ## check formatting, scripts and the language of comments, without a build
 	$(MANY_FILES) swift format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
-	scripts/lint-imports
-	scripts/lint-language
-	scripts/lint-scripts
+	scripts/lint/imports
+	scripts/lint/language
+	scripts/lint/scripts
 
 clean: ## delete build output, except images
 	rm -rf $(SCRATCH) $(RELEASE) .build-previous bin

@@ -307,7 +307,8 @@ let package = Package(
             name: "LabPageTests", dependencies: ["LabPage", "LabClasses", "LabCore", "LabFile", "Processes"],
             path: "Tests/Lab/Page", swiftSettings: settings),
         .testTarget(
-            name: "LabClassesTests", dependencies: ["LabCoreTests", "LabFakes", "LabClasses", "LabCore", "LabHosts", "LabFile", "Processes"],
+            name: "LabClassesTests",
+            dependencies: ["LabCoreTests", "LabFakes", "LabClasses", "LabCore", "LabHosts", "LabFile", "Processes"],
             path: "Tests/Lab/Classes", exclude: ["Recorded"], swiftSettings: settings),
         .testTarget(
             name: "LabCoreTests",

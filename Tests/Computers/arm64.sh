@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2016 # scripts/test-host reads the variables, and alice expands hers
+# shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # QEMU for ARM without recommended packages, such as the firmware of network cards. The programs themselves are not built for ARM here,
 # so libvirt gets a recorded domain (HostObstacleTests).
 INCLUDE=qemu-system-arm

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2016 # scripts/test-host reads the variables, and alice expands hers
+# shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian's unstable release, whose libraries, libvirt and QEMU are as new as those of Ubuntu and Fedora.
 SUITE=sid INCLUDE=libvirt-daemon-driver-lxc MINUTES=60
 

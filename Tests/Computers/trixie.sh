@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2016 # scripts/test-host reads the variables, and alice expands hers
+# shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # A new user's first hour on Debian 13 without KVM: the first tutorial, a lesson, the page, a Compose file and a class.
 INCLUDE=libvirt-daemon-driver-lxc,skopeo,login MINUTES=60 UNPACKS=yes
 
@@ -7,7 +7,7 @@ try() {
     modprobe --remove kvm_amd || :
     new_member_needs_no_new_login
     prints '20 steps, 20 passed' 'lab run --light tutorial-3-nodes'
-    run 'LANG=C.UTF-8 TERM=xterm /opt/swarmlab/scripts/follow-lesson tutorial-3-nodes'
+    run 'LANG=C.UTF-8 TERM=xterm /opt/swarmlab/scripts/test/follow-lesson tutorial-3-nodes'
     browser_finds_the_page
     run 'lab down tutorial-3-nodes'
     printf 'name: shop\nservices:\n  web: {image: traefik/whoami, command: --port 81, ports: ["8080:81"]}\n' >/home/alice/compose.yaml

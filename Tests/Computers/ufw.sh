@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2016 # scripts/test-host reads the variables, and alice expands hers
+# shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian 13 with ufw, as Ubuntu's users switch it on.
 INCLUDE=libvirt-daemon-driver-lxc,ufw
 

@@ -1,4 +1,4 @@
-"""Measures the page of a lab: scripts/test-page --bench."""
+"""Measures the page of a lab: scripts/test/page --bench."""
 
 import json
 import os

@@ -1,6 +1,6 @@
 """Takes the picture of the page for the README: the first tutorial, with a service on three machines.
 
-usage: scripts/test-page --picture FILE
+usage: scripts/test/page --picture FILE
 """
 
 import re

@@ -2,7 +2,7 @@ import DockerAPI
 import Foundation
 import Testing
 
-/// Decodes responses of a real engine (`scripts/record-engine-api`) and encodes them again. Nothing may get lost or change, except
+/// Decodes responses of a real engine (`scripts/generate/engine-responses`) and encodes them again. Nothing may get lost or change, except
 /// what the types leave out on purpose.
 @Suite struct RecordedResponseTests {
     @Test func `nodes survive a round trip`() throws { try check([SwarmNode].self, "nodes") }

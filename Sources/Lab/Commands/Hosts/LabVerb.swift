@@ -6,27 +6,27 @@ protocol LabVerb: AsyncParsableCommand, Sendable {
     var remote: RemoteUse { get }
 }
 
-/// What a command needs to run on another computer. Nothing has a default, so a new command has to decide everything.
+/// The needs of a command on another computer. Nothing has a default, so a new command has to decide everything.
 struct RemoteUse {
-    /// Where the command runs if the user names no host.
+    /// The place of the command if the user names no host.
     enum Placement: Equatable {
-        /// On this computer.
+        /// Runs on this computer.
         case here
-        /// Where its lab is.
+        /// Runs where its lab is.
         case existing
-        /// Where its lab is, or on the host with the most room. The place is remembered while the lab is up.
+        /// Runs where its lab is, or on the host with the most room. The place is remembered while the lab is up.
         case creating
         /// As ``creating``, for a stack with this name in an instance of its own.
         case trying(stack: String?)
-        /// Where its lab is. It creates machines for its own duration if the lab is down.
+        /// Runs where its lab is. It creates machines for its own duration if the lab is down.
         case borrowing
-        /// Where its lab is. The place is forgotten afterwards.
+        /// Runs where its lab is. The place is forgotten afterwards.
         case removing
 
         var createsLab: Bool { if case .trying = self { true } else { self == .creating } }
     }
 
-    /// How the command's result gets to the user.
+    /// The way of the command's result to the user.
     enum Relay: Equatable {
         /// Output and exit status, as they are.
         case output

@@ -11,7 +11,7 @@ public protocol FaultKind: Sendable, Equatable, Codable {
     var action: FaultAction { get }
 }
 
-/// What `lab` does to the machines that a fault names.
+/// The change that `lab` makes to the machines that a fault names.
 public enum FaultAction: Sendable {
     case powerOff, shutDown, start, heal
     case kill(process: String)

@@ -1,4 +1,5 @@
-// The words of the page, by language. Others than English may lack some.
+// @ts-check
+// The words of the page, by language. Languages other than English may lack some.
 
 const english = {
   leader: "leader", manager: "manager", worker: "worker", none: "machine",
@@ -12,7 +13,7 @@ const english = {
   waiting: "waiting for a machine", withoutQuorum: "{} managers are gone, so nothing can be changed. Services go on.",
   unreachable: "No manager answers. This is the last known state.",
   lost: "The connection to lab is lost. Waiting for it to return…",
-  refused: "This address is no longer valid. “lab open” prints the present one.",
+  refused: "This address is no longer valid. “lab open” prints the current one.",
   outage: "longest silence {}", steady: "always answered", silent: "no answer", isCut: "cut off",
   log: "Show its log", since: "since {}", exercise: "Exercise {} of {}", hint: "Hint", solution: "Show me", next: "Next", undo: "Undo",
   nextUnsolved: "Do it for me", run: "Run", done: "Done. Go on when you have read the output.",

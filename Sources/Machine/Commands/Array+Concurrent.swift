@@ -1,3 +1,6 @@
+import MachineCore
+import Synchronization
+
 extension Array where Element: Sendable {
     /// Runs an operation for each element, several at a time.
     ///
@@ -6,24 +9,12 @@ extension Array where Element: Sendable {
     func concurrently(
         atMost limit: Int, endsAtFailure: Bool = false, _ body: @escaping @Sendable (Element) async throws -> Void
     ) async -> [(element: Element, error: any Error)] {
-        var failures: [(element: Element, error: any Error)] = []
-        await withTaskGroup(of: (Element, (any Error)?).self) { group in
-            var pending = self[...]
-            func next() {
-                guard !endsAtFailure || failures.isEmpty, let element = pending.popFirst() else { return }
-                group.addTask {
-                    do {
-                        try await body(element)
-                        return (element, nil)
-                    } catch { return (element, error) }
-                }
-            }
-            for _ in 0..<limit { next() }
-            for await (element, error) in group {
-                if let error { failures.append((element, error)) }
-                next()
-            }
+        let failures = Mutex<[(element: Element, error: any Error)]>([])
+        // The body throws nothing, so a failure cancels no operation that has begun.
+        try? await forEachConcurrently(self, limit: limit) { element in
+            guard !endsAtFailure || failures.withLock({ $0.isEmpty }) else { return }
+            do { try await body(element) } catch { failures.withLock { $0.append((element, error)) } }
         }
-        return failures
+        return failures.withLock { $0 }
     }
 }

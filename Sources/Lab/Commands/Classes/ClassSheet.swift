@@ -8,23 +8,6 @@ struct ClassSheet {
 
     init(_ plan: ClassPlan) { self.plan = plan }
 
-    private struct Phrases {
-        var steps: [String]
-        var warning: String
-        var elsewhere: String
-    }
-
-    private static let english = Phrases(
-        steps: ["Open this address in a browser:", "Enter your key:"],
-        warning:
-            "The browser warns that it does not know the page. Choose “Advanced”, then continue. The fingerprint of the certificate begins with",
-        elsewhere: "If that address is silent, try")
-    private static let french = Phrases(
-        steps: ["Ouvrez cette adresse dans un navigateur :", "Saisissez votre clé :"],
-        warning:
-            "Le navigateur avertit qu'il ne connaît pas la page. Choisissez « Avancé », puis continuez. L'empreinte du certificat commence par",
-        elsewhere: "Si cette adresse ne répond pas, essayez")
-
     /// Writes the sheet beside the plan, and a copy into the current folder: browsers from snaps cannot read hidden folders.
     ///
     /// - Returns: the copy, if it can be written.
@@ -42,7 +25,7 @@ struct ClassSheet {
     }
 
     var html: String {
-        let phrases = plan.language.hasPrefix("fr") ? Self.french : Self.english
+        let phrases = Phrases(language: plan.language)
         let cards = plan.students.map { card($0, phrases) }.joined()
         return """
             <!DOCTYPE html>
@@ -68,14 +51,14 @@ struct ClassSheet {
         let middle = student.key.index(student.key.startIndex, offsetBy: student.key.count / 2)
         let title = student.name.isEmpty ? "\(student.number)" : "\(student.number) · \(Self.escaped(student.name))"
         var lines = [
-            "<h2>\(title)</h2>", "<p>\(phrases.steps[0])<br><code>\(Self.escaped(host?.address ?? ""))</code></p>",
-            "<p>\(phrases.steps[1])<br><code>\(student.key[..<middle])-\(student.key[middle...])</code></p>",
+            "<h2>\(title)</h2>", "<p>\(phrases.openAddress)<br><code>\(Self.escaped(host?.address ?? ""))</code></p>",
+            "<p>\(phrases.enterKey)<br><code>\(student.key[..<middle])-\(student.key[middle...])</code></p>",
         ]
         if plan.certificate == nil {
             lines.append(
-                "<p><small>\(phrases.warning) \(Self.escaped(String((host?.fingerprint ?? "").prefix(23)))).</small></p>")
+                "<p><small>\(phrases.browserWarning) \(Self.escaped(String((host?.fingerprint ?? "").prefix(23)))).</small></p>")
         }
-        if !others.isEmpty { lines.append("<p><small>\(phrases.elsewhere) \(others.joined(separator: ", ")).</small></p>") }
+        if !others.isEmpty { lines.append("<p><small>\(phrases.otherAddresses) \(others.joined(separator: ", ")).</small></p>") }
         return "<article>\n\(lines.joined(separator: "\n"))\n</article>\n"
     }
 

@@ -18,10 +18,10 @@ struct LessonLayout {
     /// The commands of the text, in order.
     private(set) var commands: [TypedCommand] = []
     private let width: Int
-    private let phrases: LessonPhrases
+    private let phrases: Phrases
 
     /// - Parameter place: the shell in use, for commands that name no machine.
-    init(_ view: LessonView, width: Int, place: Step.Place, phrases: LessonPhrases) {
+    init(_ view: LessonView, width: Int, place: Step.Place, phrases: Phrases) {
         self.width = max(20, width)
         self.phrases = phrases
         guard let current = view.current else {
@@ -40,7 +40,7 @@ struct LessonLayout {
     }
 
     /// The overview of all exercises.
-    init(overview view: LessonView, width: Int, phrases: LessonPhrases) {
+    init(overview view: LessonView, width: Int, phrases: Phrases) {
         self.width = max(20, width)
         self.phrases = phrases
         for (index, exercise) in view.exercises.enumerated() {

@@ -14,7 +14,7 @@ struct LessonScreen {
     let lab: Workspace
     let language: String
     let windows: LessonWindows
-    private let phrases: LessonPhrases
+    private let phrases: Phrases
 
     private var view = LessonView()
     private var mode = Mode.exercise
@@ -28,7 +28,7 @@ struct LessonScreen {
         self.lab = lab
         self.language = language
         self.windows = windows
-        phrases = LessonPhrases(language: language)
+        phrases = Phrases(language: language)
     }
 
     /// Returns when the learner leaves the lesson.

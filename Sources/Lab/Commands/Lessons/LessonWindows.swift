@@ -8,7 +8,7 @@ struct LessonWindows: Sendable {
     /// A socket of its own keeps the learner's other sessions and settings apart.
     let socket: String
     let lab: String
-    private let phrases: LessonPhrases
+    private let phrases: Phrases
 
     private static let session = "lesson"
     private static let host = "host"
@@ -18,7 +18,7 @@ struct LessonWindows: Sendable {
     ///   - language: of the learner.
     init(lab: String, folder: URL, language: String) {
         self.lab = lab
-        phrases = LessonPhrases(language: language)
+        phrases = Phrases(language: language)
         let digest = folder.path.utf8.reduce(UInt32(2_166_136_261)) { ($0 ^ UInt32($1)) &* 16_777_619 }
         socket = "lab-\(lab)-\(String(digest, radix: 16))"
     }

@@ -1,6 +1,7 @@
 import Foundation
 import IPAddresses
 import LabFile
+import MachineCore
 import Synchronization
 
 /// The faults in force in a lab, in `<store>/labs/NAME.faults`. The machines themselves end them in time, whatever happens to this program.

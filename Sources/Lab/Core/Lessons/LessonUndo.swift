@@ -1,4 +1,5 @@
 import LabFile
+import MachineCore
 
 /// Returns the machines of a lesson to the start of a step.
 package struct LessonUndo {

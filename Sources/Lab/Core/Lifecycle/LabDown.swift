@@ -1,4 +1,5 @@
 import LabFile
+import MachineCore
 
 /// Removes a lab: its machines, checkpoints and state.
 public struct LabDown: Sendable {

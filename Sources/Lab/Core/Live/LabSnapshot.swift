@@ -5,7 +5,7 @@ import LabFile
 public struct LabSnapshot: Sendable, Equatable {
     public struct Machine: Sendable, Equatable {
         public var name: String
-        /// The role in the lab file.
+        /// The role in the lab file. ``LiveLab`` replaces it by the current one.
         public var role: TopologyMachine.Role
         /// Nil if the machine does not exist.
         public var machine: FleetMachine?
@@ -61,7 +61,7 @@ public struct LabSnapshot: Sendable, Equatable {
         guard !present.isEmpty else { return snapshot }
         snapshot.isLive = true
         let running = present.filter { $0.state == .running }
-        let infos = await swarmInfos(of: running, lab.fleet)
+        let infos = await SwarmView.ask(running.map(\.name), of: lab.fleet) { try await $0.info() }
         let manager = running.first { infos[$0.name]?.controlAvailable ?? false }
         var nodes: [SwarmNode] = []
         if let manager, let control = try? await lab.fleet.swarm(of: manager.name) {
@@ -83,19 +83,5 @@ public struct LabSnapshot: Sendable, Equatable {
             return machine
         }
         return snapshot
-    }
-
-    private static func swarmInfos(of machines: [FleetMachine], _ fleet: any Fleet) async -> [String: SwarmInfo] {
-        await withTaskGroup(of: (String, SwarmInfo?).self) { group in
-            for machine in machines {
-                // A program that hangs accepts requests, and never answers.
-                group.addTask {
-                    (machine.name, try? await withTimeout(.seconds(10)) { try await fleet.swarm(of: machine.name).info() })
-                }
-            }
-            var infos: [String: SwarmInfo] = [:]
-            for await (name, info) in group { infos[name] = info }
-            return infos
-        }
     }
 }

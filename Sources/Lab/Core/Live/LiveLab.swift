@@ -14,15 +14,7 @@ public struct LiveLab: Sendable, Equatable {
         case unreachable
     }
 
-    public struct Machine: Sendable, Equatable {
-        public var name: String
-        /// The current role, or that in the lab file.
-        public var role: TopologyMachine.Role
-        /// Nil if the machine does not exist.
-        public var machine: FleetMachine?
-        /// Nil if the machine is not in the swarm.
-        public var node: SwarmNode?
-    }
+    public typealias Machine = LabSnapshot.Machine
 
     public var machines: [Machine]
     public var swarm = Swarm.none

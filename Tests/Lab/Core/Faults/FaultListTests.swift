@@ -1,5 +1,6 @@
 import Foundation
 import LabFakes
+import MachineCore
 import Testing
 
 @testable import LabCore

@@ -1,5 +1,5 @@
-/// The words around a lesson's texts, in the learner's language.
-struct LessonPhrases: Sendable, Equatable {
+/// The words around a lesson's texts and on a class's sheet, in the learner's language. The browser's are in `page/phrases.js`.
+struct Phrases: Sendable, Equatable {
     var done = "Done."
     var goOn = "Go on with [n] or F4."
     var end = "**This was the last exercise.** Well done!"
@@ -20,6 +20,11 @@ struct LessonPhrases: Sendable, Equatable {
     var previousExercise = "the [p]revious one"
     var otherKey = "any other key: no"
     var keys = "F2 hint  F3 show me  F4 next  F5 undo  F6 where am I  F9 leave "
+    var openAddress = "Open this address in a browser:"
+    var enterKey = "Enter your key:"
+    var browserWarning =
+        "The browser warns that it does not know the page. Choose “Advanced”, then continue. The fingerprint of the certificate begins with"
+    var otherAddresses = "If that address is silent, try"
 
     init(language: String) {
         guard language.hasPrefix("fr") else { return }
@@ -43,5 +48,10 @@ struct LessonPhrases: Sendable, Equatable {
         previousExercise = "[p] l'exercice précédent"
         otherKey = "autre touche : non"
         keys = "F2 indice  F3 montrer  F4 suite  F5 annuler  F6 où en suis-je  F9 quitter "
+        openAddress = "Ouvrez cette adresse dans un navigateur :"
+        enterKey = "Saisissez votre clé :"
+        browserWarning =
+            "Le navigateur avertit qu'il ne connaît pas la page. Choisissez « Avancé », puis continuez. L'empreinte du certificat commence par"
+        otherAddresses = "Si cette adresse ne répond pas, essayez"
     }
 }

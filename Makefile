@@ -103,9 +103,12 @@ TESTED = $(abspath $(SCRATCH))/for-machines
 TEST_BUNDLE = $(abspath scripts/test/bundle) $(abspath $(SCRATCH)/$(CONFIGURATION))/swarmlabPackageTests.xctest
 RUN_TESTS = $(TEST_BUNDLE) --no-parallel
 
+# SwiftPM plans the whole build again when a variable changes, such as FILTER.
+WITHOUT_MAKE = env $(addprefix --unset=,MAKEFLAGS MAKELEVEL MAKEOVERRIDES MFLAGS FILTER TEST_RECORD)
+
 # scripts/test/tiers sets COMPILED when this was done: even without changes, it takes a minute while other tiers wait for it.
 test-compile: setup-tests
-	$(if $(COMPILED),,swift build --build-tests $(SWIFT_FLAGS))
+	$(if $(COMPILED),,$(WITHOUT_MAKE) swift build --build-tests $(SWIFT_FLAGS))
 
 test-build: sudo test-compile page
 	@$(call LINK_PROGRAMS,$(SCRATCH)/$(CONFIGURATION))

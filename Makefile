@@ -17,7 +17,7 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 # Test environments need root. Everything is built as the user.
 AS_ROOT = scripts/as-root
 
-.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
+.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
@@ -87,12 +87,12 @@ install: ## install the built programs and labs: PREFIX=/usr/local, DESTDIR=
 # same time: most tiers mostly wait.
 STAGE_COMPILE = lint-sources,test-compile
 STAGE_BUILD = test-build+test-packages,lint-generated+test-unit
-CHAIN_MACHINES = test-node-faults+test-lab+test-bed
-CHAIN_SWARMS = test-node-services+test-node-swarm+test-hosts
+CHAIN_MACHINES = test-node-faults+test-lab+test-bed+test-network
+CHAIN_SWARMS = test-node-services+test-node-swarm+test-hosts+test-computer-disk
 CHAIN_USERS = test-component+test-lab-faults+test-package+test-page+test-pytest
 STAGE_CLUSTERS = $(CHAIN_MACHINES),$(CHAIN_SWARMS),$(CHAIN_USERS)
 # An emulated computer needs both processors.
-STAGE_COMPUTER = test-computer,test-network
+STAGE_COMPUTER = test-computer
 
 test: sudo setup-tests ## run lint and the test tiers of CI
 	@scripts/test/tiers $(STAGE_COMPILE) $(STAGE_BUILD) $(STAGE_CLUSTERS) $(STAGE_COMPUTER)
@@ -185,8 +185,12 @@ test-packages: test-build
 test-package: test-packages ## install the packages in a new system, and run labs there as an ordinary user
 	$(AS_ROOT) scripts/test/package $(PACKAGES) $(SUITES)
 
-test-computer: test-packages ## run a service on light machines on an emulated Debian 13 with systemd and cgroup v2
-	$(AS_ROOT) scripts/test/computers $(PACKAGES) light
+# scripts/test/tiers sets INSTALLED when this was done beside other tiers.
+test-computer-disk: test-packages
+	$(if $(INSTALLED),,$(AS_ROOT) scripts/test/computers --install $(SCRATCH)/computer $(PACKAGES) light)
+
+test-computer: test-computer-disk ## run a service on light machines on an emulated Debian 13 with systemd and cgroup v2
+	$(AS_ROOT) scripts/test/computers --boot $(SCRATCH)/computer $(PACKAGES) light
 
 # The names of files in Tests/Computers.
 COMPUTERS ?=

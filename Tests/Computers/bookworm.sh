@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian 12. The emulated processor has KVM, so virtual machines are accelerated, and AppArmor confines them. A lab has to survive a
 # rewind, a corrected clock, sleep and a reboot.
-SUITE=bookworm INCLUDE=libvirt-daemon-driver-lxc MINUTES=60
+SUITE=bookworm INCLUDE=libvirt-daemon-driver-lxc MINUTES=60 USES_KVM=yes
 
 try() {
     keep_timers_going

@@ -124,7 +124,7 @@ COMPONENTS = 'Tests\.Etcd|SimulationTests|KernelTests|ClusterNodeTests|HostShell
 FILTER ?=
 
 test-unit: test-compile ## test logic, codecs and golden files: FILTER=FaultTests chooses tests by a regular expression
-	$(if $(FILTER),,scripts/test/check-tiers)
+	$(if $(FILTER),,scripts/test/check-tiers && scripts/test/check-setup)
 	$(TEST_BUNDLE) --skip $(COMPONENTS) --skip 'Tests\.(Bed|Nodes|Upgrade)' $(if $(FILTER),--filter '$(FILTER)')
 
 test-component: test-build ## test the store with etcd, the kernel's network rules, and simulated swarms

@@ -14,6 +14,7 @@ struct LiveCheckpoint {
     private static let rest = 0.05
     /// A machine that changes its memory faster than it is copied pauses nevertheless.
     private static let longestCopy = Duration.seconds(30)
+    private static let attemptsToPause = 10
 
     /// Returns false if the machines were not all paused at one instant, so that the checkpoint is useless.
     func create() async throws -> Bool {
@@ -46,18 +47,32 @@ struct LiveCheckpoint {
         // Changes after the first complete copy are saved during the pause.
         var copied: Set<String> = []
         while copied.count < machines.count, SuspendingClock.now < deadline {
-            let states = try await forEach { ($0.name, try $0.state().state, try $0.job()) }
+            // After a timeout, the deadline has passed, and the pause relieves QEMU.
+            let states = try await forEach { domain in
+                try Self.ifAnswered { (domain.name, try domain.state().state, try domain.job()) }
+            }
+            .compactMap(\.self)
             for (name, _, job) in states where job.total > 0 && Double(job.remaining) <= Self.rest * Double(job.total) {
                 copied.insert(name)
             }
             if states.contains(where: { $0.1 != .running }) { break }
             try await Task.sleep(for: .milliseconds(20))
         }
+        // The copy never ends without the pause.
         try await forEach { domain in
-            if try domain.state().state == .running { try domain.suspend() }
+            func pause() throws { if try domain.state().state == .running { try domain.suspend() } }
+            for _ in 1..<Self.attemptsToPause where try Self.ifAnswered(pause) != nil { return }
+            try pause()
         }
         // A machine that is still being saved has not resumed.
-        return try await forEach { try $0.state().state == .paused && $0.job().isActive }.allSatisfy { $0 }
+        return try await forEach { domain in try Self.ifAnswered { try domain.state().state == .paused && domain.job().isActive }
+        }
+        .allSatisfy { $0 == true }
+    }
+
+    /// Returns nil if libvirt gives up after 30 s. On a slow host, QEMU can be busy with the copy for longer.
+    private static func ifAnswered<Value>(_ request: () throws -> Value) throws -> Value? {
+        do { return try request() } catch let error as LibvirtError where error.code == .operationTimeout { return nil }
     }
 
     @discardableResult

@@ -95,6 +95,8 @@ extension LibvirtError {
         public static let xmlDetail = Code(VIR_ERR_XML_DETAIL)
         /// A system call failed: the daemon's socket is missing, a file cannot be opened, the disk is full.
         public static let systemError = Code(VIR_ERR_SYSTEM_ERROR)
+        /// Another request has kept the domain busy for too long.
+        public static let operationTimeout = Code(VIR_ERR_OPERATION_TIMEOUT)
         public static let noDomain = Code(VIR_ERR_NO_DOMAIN)
         public static let noNetwork = Code(VIR_ERR_NO_NETWORK)
         public static let noStoragePool = Code(VIR_ERR_NO_STORAGE_POOL)

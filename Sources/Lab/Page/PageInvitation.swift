@@ -23,14 +23,19 @@ public struct PageInvitation: Sendable {
             channel in
             channel.eventLoop.makeCompletedFuture {
                 try channel.pipeline.syncOperations.configureHTTPServerPipeline()
-                // Browsers open connections in advance.
-                channel.eventLoop.scheduleTask(in: .seconds(2)) { channel.close(promise: nil) }
+                channel.eventLoop.scheduleTask(in: .seconds(60)) { channel.close(promise: nil) }
                 return try Connection(wrappingChannelSynchronously: channel)
             }
         }
         try await server.executeThenClose { connections in
             try await ready("http://127.0.0.1:\(server.channel.localAddress?.port ?? 0)\(path)")
-            for try await connection in connections where (try? await answer(connection)) == true { return }
+            try await withThrowingDiscardingTaskGroup { group in
+                // Browsers open connections in advance, which must not hold up the one with the request.
+                for try await connection in connections {
+                    group.addTask { if (try? await answer(connection)) == true { server.channel.close(promise: nil) } }
+                }
+                group.cancelAll()
+            }
         }
     }
 
@@ -39,8 +44,9 @@ public struct PageInvitation: Sendable {
         let (client, server) = (connection.channel.remoteAddress?.port ?? 0, connection.channel.localAddress?.port ?? 0)
         return try await connection.executeThenClose { inbound, outbound in
             for try await case .head(let head) in inbound {
-                let sockets = ["tcp", "tcp6"].compactMap { try? String(contentsOfFile: "/proc/net/\($0)", encoding: .utf8) }
-                    .joined()
+                // String(contentsOfFile:) reads only the first page of these files, which is 27 sockets.
+                let tables = ["tcp", "tcp6"].compactMap { try? FileHandle(forReadingAtPath: "/proc/net/\($0)")?.readToEnd() }
+                let sockets = String(decoding: tables.joined(), as: UTF8.self)
                 // Under WSL, root passes on the connections of Windows.
                 let isInvited = head.uri == path && [getuid(), 0].contains(Self.owner(from: client, to: server, in: sockets))
                 var response = HTTPResponseHead(version: .http1_1, status: isInvited ? .seeOther : .notFound)

@@ -10,7 +10,12 @@ import Testing
         async let serving: Void = PageInvitation(to: "http://127.0.0.1:1/#key").serve { sink.yield($0) }
         let address = try #require(await addresses.first { _ in true })
         func visit(_ url: String) async throws -> String {
-            try await Command("curl", ["-s", "--noproxy", "*", "-w", "%{http_code} %{redirect_url}", url]).run().text
+            // Browsers open connections that stay silent, and a desktop has many others.
+            let script = #"""
+                for _ in {1..100}; do exec {idle}<>"/dev/tcp/127.0.0.1/$0"; done
+                curl -s --noproxy '*' -w '%{http_code} %{redirect_url}' "$1"
+                """#
+            return try await Command("bash", ["-c", script, "\(URL(string: url)?.port ?? 0)", url]).run().text
         }
         #expect(!address.contains("key"))
         #expect(try await visit(String(address.dropLast())) == "404 ")

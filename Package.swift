@@ -108,7 +108,8 @@ let package = Package(
         .target(
             name: "LabPage",
             dependencies: [
-                "LabClasses", "LabCore", "LabFile", "DockerAPI", "Processes", .product(name: "NIOHTTP1", package: "swift-nio"),
+                "LabClasses", "LabCore", "LabFile", "MachineCore", "DockerAPI", "Processes",
+                .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOWebSocket", package: "swift-nio"),
             ] + crypto + nio + tls,
             path: "Sources/Lab/Page", swiftSettings: settings),

@@ -34,7 +34,7 @@ const english = {
   resetAllLoses: "The labs of all {} students return to their first exercise, and their machines are created again. Everything done in them is lost.",
   phaseWaiting: "waiting", phasePreparing: "being prepared", phaseFailed: "failed", phaseReady: "ready", finishedLesson: "finished",
   online: "online", offline: "offline", silentHost: "{} has not answered for {}. Its students are shown as last known.", neverHost: "{} does not answer.",
-  wrongTrainerKey: "This address is no longer valid. “lab class open” prints the present one.", longest: "much longer than the others",
+  wrongTrainerKey: "This address is no longer valid. “lab class open” prints the current one.", longest: "much longer than the others",
 };
 
 const french = {

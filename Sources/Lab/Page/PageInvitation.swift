@@ -1,4 +1,5 @@
 import Foundation
+import MachineCore
 import NIOCore
 import NIOHTTP1
 import NIOPosix
@@ -44,9 +45,7 @@ public struct PageInvitation: Sendable {
         let (client, server) = (connection.channel.remoteAddress?.port ?? 0, connection.channel.localAddress?.port ?? 0)
         return try await connection.executeThenClose { inbound, outbound in
             for try await case .head(let head) in inbound {
-                // String(contentsOfFile:) reads only the first page of these files, which is 27 sockets.
-                let tables = ["tcp", "tcp6"].compactMap { try? FileHandle(forReadingAtPath: "/proc/net/\($0)")?.readToEnd() }
-                let sockets = String(decoding: tables.joined(), as: UTF8.self)
+                let sockets = String(kernelFile: "/proc/net/tcp") + String(kernelFile: "/proc/net/tcp6")
                 // Under WSL, root passes on the connections of Windows.
                 let isInvited = head.uri == path && [getuid(), 0].contains(Self.owner(from: client, to: server, in: sockets))
                 var response = HTTPResponseHead(version: .http1_1, status: isInvited ? .seeOther : .notFound)

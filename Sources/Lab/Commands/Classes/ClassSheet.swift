@@ -31,7 +31,7 @@ struct ClassSheet {
             <!DOCTYPE html>
             <html lang="\(plan.language.hasPrefix("fr") ? "fr" : "en")">
             <meta charset="utf-8">
-            <title>\(Self.escaped(plan.name))</title>
+            <title>\(plan.name.xmlEscaped)</title>
             <style>
             body { font: 12pt sans-serif; margin: 0; display: grid; grid-template-columns: 1fr 1fr }
             article { border: 1px dashed #999; padding: 1em; break-inside: avoid }
@@ -47,20 +47,18 @@ struct ClassSheet {
 
     private func card(_ student: ClassPlan.Student, _ phrases: Phrases) -> String {
         let host = plan.hosts.first { $0.name == student.host }
-        let others = plan.hosts.filter { $0.name != student.host && !$0.address.isEmpty }.map { Self.escaped($0.address) }
+        let others = plan.hosts.filter { $0.name != student.host && !$0.address.isEmpty }.map { $0.address.xmlEscaped }
         let middle = student.key.index(student.key.startIndex, offsetBy: student.key.count / 2)
-        let title = student.name.isEmpty ? "\(student.number)" : "\(student.number) · \(Self.escaped(student.name))"
+        let title = student.name.isEmpty ? "\(student.number)" : "\(student.number) · \(student.name.xmlEscaped)"
         var lines = [
-            "<h2>\(title)</h2>", "<p>\(phrases.openAddress)<br><code>\(Self.escaped(host?.address ?? ""))</code></p>",
+            "<h2>\(title)</h2>", "<p>\(phrases.openAddress)<br><code>\((host?.address ?? "").xmlEscaped)</code></p>",
             "<p>\(phrases.enterKey)<br><code>\(student.key[..<middle])-\(student.key[middle...])</code></p>",
         ]
         if plan.certificate == nil {
             lines.append(
-                "<p><small>\(phrases.browserWarning) \(Self.escaped(String((host?.fingerprint ?? "").prefix(23)))).</small></p>")
+                "<p><small>\(phrases.browserWarning) \(String((host?.fingerprint ?? "").prefix(23)).xmlEscaped).</small></p>")
         }
         if !others.isEmpty { lines.append("<p><small>\(phrases.otherAddresses) \(others.joined(separator: ", ")).</small></p>") }
         return "<article>\n\(lines.joined(separator: "\n"))\n</article>\n"
     }
-
-    private static func escaped(_ text: String) -> String { text.xmlEscaped }
 }

@@ -39,17 +39,20 @@ struct HostChoice {
 
     /// The lab that the command names; nil if it is not known here.
     private(set) lazy var lab: String? = {
-        if case .trying(let stack) = use.placement { return stack }
+        if case .trying = use.placement { return stack }
         if let word = use.lab, places.host(of: key(word)) != nil { return word }
         return try? verb.options.find(use.lab).topology.name
     }()
 
     private var places: LabPlaces { verb.options.places }
 
-    private var instance: String? {
-        guard case .trying(let stack?) = use.placement else { return verb.options.chosenInstance }
-        return verb.options.chosenInstance ?? TrialRun.instance(for: stack)
+    /// The name of the stack on trial.
+    private var stack: String? {
+        guard case .trying(let files) = use.placement else { return nil }
+        return try? Try.stack(of: files).name
     }
+
+    private var instance: String? { verb.options.chosenInstance ?? stack.map(TrialRun.instance) }
 
     private func key(_ lab: String) -> String { instance.map { "\($0)/\(lab)" } ?? lab }
 

@@ -16,8 +16,8 @@ struct RemoteUse {
         case existing
         /// Runs where its lab is, or on the host with the most room. The place is remembered while the lab is up.
         case creating
-        /// As ``creating``, for a stack with this name in an instance of its own.
-        case trying(stack: String?)
+        /// As ``creating``, for the stack of these Compose files in an instance of its own.
+        case trying([String])
         /// Runs where its lab is. It creates machines for its own duration if the lab is down.
         case borrowing
         /// Runs where its lab is. The place is forgotten afterwards.

@@ -29,9 +29,7 @@ struct Try: LabVerb {
     @Argument(help: "Compose files; later ones override earlier ones.", completion: .file(extensions: ["yaml", "yml"]))
     var files: [String]
 
-    var remote: RemoteUse {
-        .init(lab: nil, placement: .trying(stack: try? stack().name), reads: files, writes: [], relay: .output)
-    }
+    var remote: RemoteUse { .init(lab: nil, placement: .trying(files), reads: files, writes: [], relay: .output) }
 
     func validate() throws {
         guard (1...9).contains(managers), (0...50).contains(workers) else {
@@ -40,14 +38,14 @@ struct Try: LabVerb {
     }
 
     /// Stacks often name the manager on which they are deployed.
-    private func stack() throws -> Stack {
+    static func stack(of files: [String]) throws -> Stack {
         try Stack(
             files.map { URL(filePath: $0) },
             environment: ProcessInfo.processInfo.environment.merging(["HOSTNAME": "manager-1"]) { $1 })
     }
 
     func run() async throws {
-        let (stack, file) = (try stack(), URL(filePath: files[0]))
+        let (stack, file) = (try Self.stack(of: files), URL(filePath: files[0]))
         let progress = ProgressPrinter(file: file.shownPath)
         defer { progress.finish() }
         var run = TrialRun(root: options.ownStore, instance: options.chosenInstance, fleet: options.fleet(of:)) { progress($0) }

@@ -50,10 +50,10 @@ public struct SVGGraph {
         <?xml version="1.0" encoding="UTF-8"?>
         <svg xmlns="http://www.w3.org/2000/svg" width="\(width)" height="\(height)" viewBox="0 0 \(width) \(height)" \
         font-family="Inter, 'DejaVu Sans', Helvetica, Arial, sans-serif">
-        <title>\(escaped(title))</title>
+        <title>\(title.xmlEscaped)</title>
         <rect width="\(width)" height="\(height)" fill="#F6F8FB"/>
-        <text x="\(margin)" y="46" font-size="22" font-weight="bold" fill="#0F172A">\(escaped(title))</text>
-        <text x="\(margin)" y="70" font-size="13" fill="#64748B">\(escaped(cut(subtitle, to: width - 2 * margin, size: 13)))</text>
+        <text x="\(margin)" y="46" font-size="22" font-weight="bold" fill="#0F172A">\(title.xmlEscaped)</text>
+        <text x="\(margin)" y="70" font-size="13" fill="#64748B">\(cut(subtitle, to: width - 2 * margin, size: 13).xmlEscaped)</text>
         \(body)</svg>
 
         """
@@ -190,7 +190,7 @@ public struct SVGGraph {
         guard !text.isEmpty else { return "" }
         let weight = bold ? #" font-weight="bold""# : ""
         let anchor = anchor.map { #" text-anchor="\#($0)""# } ?? ""
-        return #"<text x="\#(x)" y="\#(y)" font-size="\#(size)" fill="\#(fill)"\#(weight)\#(anchor)>\#(escaped(text))</text>"#
+        return #"<text x="\#(x)" y="\#(y)" font-size="\#(size)" fill="\#(fill)"\#(weight)\#(anchor)>\#(text.xmlEscaped)</text>"#
             + "\n"
     }
 
@@ -199,6 +199,4 @@ public struct SVGGraph {
         let room = max(2, Int(Double(pixels) / (Double(size) * 0.62)))
         return text.count <= room ? text : text.prefix(room - 1) + "…"
     }
-
-    private static func escaped(_ text: String) -> String { text.xmlEscaped }
 }

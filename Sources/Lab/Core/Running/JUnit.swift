@@ -9,7 +9,7 @@ public enum JUnit {
         let timestamp = report.started.formatted(.iso8601)
         var xml = #"<?xml version="1.0" encoding="UTF-8"?>"# + "\n"
         xml += "<testsuites \(counts) \(time)>\n"
-        xml += #"  <testsuite name="\#(escaped(report.lab))" \#(counts) \#(time) timestamp="\#(timestamp)">"# + "\n"
+        xml += #"  <testsuite name="\#(report.lab.xmlEscaped)" \#(counts) \#(time) timestamp="\#(timestamp)">"# + "\n"
         xml += "    <properties>\n"
         xml += #"      <property name="orchestrator" value="\#(report.orchestrator.rawValue)"/>"# + "\n"
         xml += "    </properties>\n"
@@ -19,25 +19,24 @@ public enum JUnit {
 
     private static func testCase(_ result: StepResult, in lab: String) -> String {
         let head =
-            #"    <testcase classname="\#(escaped(lab))" name="\#(escaped("\(result.number). \(result.name)"))" time="\#(seconds(result.duration))""#
+            #"    <testcase classname="\#(lab.xmlEscaped)" name="\#("\(result.number). \(result.name)".xmlEscaped)" time="\#(seconds(result.duration))""#
         var body = ""
         switch result.verdict {
         case .passed: break
         case .failed(let mismatches):
             let text = mismatches.map(\.description).joined(separator: "\n")
             body +=
-                #"      <failure message="\#(escaped(mismatches.first?.description ?? ""))">\#(escaped(text))</failure>"# + "\n"
+                #"      <failure message="\#((mismatches.first?.description ?? "").xmlEscaped)">\#(text.xmlEscaped)</failure>"#
+                + "\n"
         case .error(let reason):
-            body += #"      <error message="\#(escaped(reason))"/>"# + "\n"
+            body += #"      <error message="\#(reason.xmlEscaped)"/>"# + "\n"
         case .skipped(let reason):
-            body += #"      <skipped message="\#(escaped(reason))"/>"# + "\n"
+            body += #"      <skipped message="\#(reason.xmlEscaped)"/>"# + "\n"
         }
         let output = (result.command.isEmpty ? "" : "$ \(result.command)\n") + result.outputExcerpt(lines: 400, characters: 40000)
-        if !output.isEmpty, result.tries > 0 { body += "      <system-out>\(escaped(output))</system-out>\n" }
+        if !output.isEmpty, result.tries > 0 { body += "      <system-out>\(output.xmlEscaped)</system-out>\n" }
         return body.isEmpty ? head + "/>\n" : head + ">\n" + body + "    </testcase>\n"
     }
 
     private static func seconds(_ duration: Duration) -> String { String(format: "%.3f", duration.seconds) }
-
-    private static func escaped(_ text: String) -> String { text.xmlEscaped }
 }

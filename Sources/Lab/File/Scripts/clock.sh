@@ -6,7 +6,7 @@ HARDWARE_CLOCK=/sys/class/rtc/rtc0/since_epoch
 check_clock() {
     ! is_container || fail 'a container shares the clock of its host; create the lab without --light'
     [[ -r $HARDWARE_CLOCK && $(systemctl is-enabled host-clock 2>&1) == enabled ]] ||
-        fail 'the machine does not follow the clock of this computer; create it again with the current image'
+        fail 'the machine does not follow the clock of this computer; create it again with the present image'
 }
 
 # Others have corrected the clock if the machine was saved meanwhile.

@@ -2,7 +2,7 @@
 # The functions of SlowFault, for faults.sh.
 check_netem() {
     if ! tc qdisc replace dev lo root netem 2>/dev/null; then
-        local advice='create the machine again with the current image'
+        local advice='create the machine again with the present image'
         ! is_container || advice='light machines share the kernel of this computer, so create the lab without --light'
         fail "the kernel has no netem, which delays and loses packets; $advice"
     fi

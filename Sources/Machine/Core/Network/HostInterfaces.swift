@@ -25,11 +25,7 @@ enum HostInterfaces {
     }
 
     /// This host's IPv4 routes.
-    static func routes() -> [Route] {
-        // String(contentsOfFile:) reads only the first page of this file, which is 31 routes.
-        let table = try? FileHandle(forReadingAtPath: "/proc/net/route")?.readToEnd()
-        return routes(in: String(decoding: table ?? Data(), as: UTF8.self))
-    }
+    static func routes() -> [Route] { routes(in: String(kernelFile: "/proc/net/route")) }
 
     /// Parses `/proc/net/route` (proc(5)).
     static func routes(in table: String) -> [Route] {

@@ -87,8 +87,18 @@ struct AgentShell: GuestShell {
 
     private func send<Answer: Decodable & Sendable>(_ request: Request) async throws -> Answer {
         let text = String(decoding: try JSONEncoder().encode(request), as: UTF8.self)
-        let answer = try await blocking { [domain] in try domain.agentCommand(text, timeout: 20) }
-        return try JSONDecoder().decode(Envelope<Answer>.self, from: Data(answer.utf8)).answer
+        return try JSONDecoder().decode(Envelope<Answer>.self, from: Data(await answer(to: text).utf8)).answer
+    }
+
+    /// libvirt first greets the agent, and gives up after five seconds, which a busy guest exceeds. The command was not sent then.
+    private func answer(to text: String, attempts: Int = 6) async throws -> String {
+        let start = SuspendingClock.now
+        do {
+            return try await blocking { [domain] in try domain.agentCommand(text, timeout: 20) }
+        } catch let error as LibvirtError where error.code == .agentUnresponsive && attempts > 1 {
+            guard (.seconds(4) ... .seconds(19)).contains(SuspendingClock.now - start) else { throw error }
+            return try await answer(to: text, attempts: attempts - 1)
+        }
     }
 
     private static func decode(_ text: String?) -> Data { text.flatMap { Data(base64Encoded: $0) } ?? Data() }

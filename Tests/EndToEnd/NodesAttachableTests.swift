@@ -46,14 +46,13 @@ struct NodesAttachableTests {
         #expect(
             try await manager.sh("docker inspect -f '{{(index .NetworkSettings.Networks \"open\").MacAddress}}' second")
                 == "02:42:0a:09:00:4d")
-        for (ip, text) in [
-            (own, "Address already in use: \(own) in network open"),
-            ("10.8.0.1", "invalid address 10.8.0.1: not a host address in subnet 10.9.0.0/24 of network open"),
-        ] {
-            try await manager.refuses(
-                "docker create --network open --ip \(ip) busybox",
-                "Could not attach to network open: rpc error: code = FailedPrecondition desc = \(text)")
-        }
+        let refusal = "Could not attach to network open: rpc error: code = FailedPrecondition desc = "
+        try await manager.refuses(
+            "docker create --network open --ip 10.8.0.1 busybox",
+            refusal + "invalid address 10.8.0.1: not a host address in subnet 10.9.0.0/24 of network open")
+        // Only a running container holds its address.
+        let twin = try await manager.attempt("docker run --rm --network open --ip \(own) busybox true").errorText
+        #expect(twin.contains(refusal + "Address already in use: \(own) in network open"), "\(twin)")
         // Containers reach each other by name.
         try await eventually("one container answers another") {
             try await manager.attempt("docker exec second ping -c 1 -W 1 db").succeeded
@@ -107,8 +106,7 @@ struct NodesAttachableTests {
         // Remove the container without swarmd's knowledge.
         try await worker.sh("docker -H unix:///run/swarmd/engine.sock rm -f c1")
         func isFree(_ address: String) async throws -> Bool {
-            try await manager.attempt("docker create --name probe --network open --ip \(address) busybox && docker rm probe")
-                .succeeded
+            try await manager.attempt("docker run --rm --network open --ip \(address) busybox true").succeeded
         }
         try await manager.sh("docker pull -q busybox")
         try await eventually("the removed container's address is released") { try await isFree("10.9.0.71") }

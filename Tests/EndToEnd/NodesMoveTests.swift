@@ -149,7 +149,7 @@ extension Host {
     fileprivate func storeKnows(_ addresses: [String]) async throws -> Bool {
         let peer = "/run/swarmd/peer/peer"
         let text = try await sh("curl -sk --http1.1 --cert \(peer).crt --key \(peer).key https://127.0.0.1:2380/members")
-        return addresses.allSatisfy { text.contains("https://\($0):2380") }
+        return addresses.allSatisfy { text.contains("https://\($0):7946") || text.contains("https://\($0):2380") }
     }
 
     /// Replaces the certificate of this host's store with an expired one.

@@ -11,6 +11,10 @@ public struct NetworkResource: Codable, Sendable, Equatable {
     public var isInternal: Bool
     public var isAttachable: Bool
     public var isIngress: Bool
+    /// The name of the configuration network that it follows; empty if there is none.
+    public var configFrom = ""
+    /// True for a configuration network.
+    public var isConfigOnly = false
     public var options: [String: String]?
     public var labels: [String: String]?
     /// Nodes in the network. Not in lists.
@@ -140,9 +144,8 @@ public struct NetworkResource: Codable, Sendable, Equatable {
         try values.encode(isInternal, forKey: .isInternal)
         try values.encode(isAttachable, forKey: .isAttachable)
         try values.encode(isIngress, forKey: .isIngress)
-        // Unused here, but clients may read these fields.
-        try values.encode(["Network": ""], forKey: .configFrom)
-        try values.encode(false, forKey: .configOnly)
+        try values.encode(["Network": configFrom], forKey: .configFrom)
+        try values.encode(isConfigOnly, forKey: .configOnly)
         // Managers do not know the containers. The engine writes null in this case.
         try values.encodeNil(forKey: .containers)
         try values.encode(options, forKey: .options)
@@ -163,6 +166,8 @@ public struct NetworkResource: Codable, Sendable, Equatable {
         isInternal = try values.decodeIfPresent(Bool.self, forKey: .isInternal) ?? false
         isAttachable = try values.decodeIfPresent(Bool.self, forKey: .isAttachable) ?? false
         isIngress = try values.decodeIfPresent(Bool.self, forKey: .isIngress) ?? false
+        configFrom = try values.decodeIfPresent(NetworkCreateRequest.ConfigReference.self, forKey: .configFrom)?.network ?? ""
+        isConfigOnly = try values.decodeIfPresent(Bool.self, forKey: .configOnly) ?? false
         options = try values.decodeIfPresent([String: String].self, forKey: .options)
         labels = try values.decodeIfPresent([String: String].self, forKey: .labels)
         peers = try values.decodeIfPresent([Peer].self, forKey: .peers)

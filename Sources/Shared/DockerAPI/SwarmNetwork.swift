@@ -42,6 +42,7 @@ public struct NetworkSpec: Codable, Sendable, Equatable {
     public var isIngress: Bool?
     public var ipam: IPAMOptions?
     public var scope: String?
+    public var configFrom: NetworkCreateRequest.ConfigReference?
 
     public init(
         name: String? = nil, labels: [String: String]? = nil, driver: LogDriver? = nil, isIPv6Enabled: Bool? = nil,
@@ -69,6 +70,7 @@ public struct NetworkSpec: Codable, Sendable, Equatable {
         case isIngress = "Ingress"
         case ipam = "IPAMOptions"
         case scope = "Scope"
+        case configFrom = "ConfigFrom"
     }
 }
 

@@ -7,6 +7,7 @@ import NIOCore
 struct GatewayService: Sendable {
     let engine: Engine
     let identity: EngineIdentity
+    let networkIDs: NetworkIDs
     let backend: any SwarmBackend
     let events: SwarmEventHub
     let logger: Logger
@@ -56,7 +57,11 @@ struct ClientSession {
             switch route {
             case .swarm(.logs(let collection, let name)):
                 guard let target, try await sendLogs(of: collection, name, request, target) else { return }
-            case .info, .predefinedNetwork, .listTaskContainers, .inspectContainer, .swarm:
+            case .listContainers:
+                guard let target else { return }
+                if await service.backend.availability() != "inactive" || TaskContainers.filtersTasks(target) { fallthrough }
+                guard try await forward(head, request, .engine, &engine) else { return }
+            case .info, .predefinedNetwork, .inspectContainer, .swarm:
                 guard let target, try await serveSwarm(request, route, target, after: former) else { return }
             case .events:
                 guard let target, try await forwardEvents(head, request, target) else { return }
@@ -64,6 +69,8 @@ struct ClientSession {
                 guard let target, try await serveNetworks(call, head, request, target, &engine) else { return }
             case .createContainer:
                 guard let target, try await serveCreation(head, request, target, &engine) else { return }
+            case .startContainer(let name):
+                guard try await serveStart(of: name, head, request, &engine) else { return }
             case .engine, .ping:
                 guard try await forward(head, request, route, &engine) else { return }
             case .unknown:
@@ -130,8 +137,10 @@ struct ClientSession {
         }
         defer { engine.close() }
         let events = await service.events.subscribe(since: filter.since)
-        let stream = EventStream(client: client, engine: engine, request: request, filter: filter, events: events)
+        let stream = EventStream(
+            client: client, engine: engine, request: request, filter: filter, events: events, networkIDs: service.networkIDs)
         do {
+            let head = try filter.engineTarget(target).map { HeadEditor.replacingTarget(of: head, with: $0) } ?? head
             if try await stream.run(head: head) { return true }
         } catch let error as APIError {
             return try await sendError(error, request)
@@ -170,13 +179,16 @@ struct ClientSession {
             try APIVersion.check(target.version, minimum: facts.minimumVersion, maximum: facts.maximumVersion)
             switch route {
             case .swarm(let call):
+                let lookup = NetworkLookup(backend: service.backend, engine: service.engine, prefix: "", isManager: true)
+                let body = route.hasServiceSpec ? await PredefinedNetwork.namingNetworks(in: body, lookup) : body
                 response = try await SwarmAPI(backend: service.backend, taskCache: service.taskCache).respond(
                     to: call, target: target, fields: request.fields, body: body)
             case .predefinedNetwork(let name):
                 _ = try await service.backend.control()
                 response = try await PredefinedNetwork.inspect(name, target, service.engine)
-            case .listTaskContainers: response = try await TaskContainers.list(target, service.engine)
-            case .inspectContainer: response = try await TaskContainers.inspect(request.target, service.engine)
+            case .listContainers: response = try await TaskContainers.list(target, service.engine, service.networkIDs)
+            case .inspectContainer:
+                response = try await TaskContainers.inspect(request.target, service.engine, service.networkIDs)
             case .info where former == .swarm(.listNodes): response = try await informationForNodeList(request)
             default: response = try await information(request)
             }

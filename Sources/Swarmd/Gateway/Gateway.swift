@@ -49,7 +49,8 @@ public struct Gateway: Sendable {
     private func serve(on group: any EventLoopGroup, listening: @Sendable (Int?) -> Void) async throws {
         let engine = Engine(socket: configuration.engineSocket, group: group)
         let service = GatewayService(
-            engine: engine, identity: EngineIdentity(engine), backend: backend, events: SwarmEventHub(backend), logger: logger,
+            engine: engine, identity: EngineIdentity(engine), networkIDs: NetworkIDs(engine), backend: backend,
+            events: SwarmEventHub(backend), logger: logger,
             limits: limits, now: { .init(nanoseconds: Int64(Date.now.timeIntervalSince1970 * 1000) * 1_000_000) })
         let (connections, accepted) = AsyncStream<Listener.Accepted>.makeStream()
         let local = try await Listener.unix(path: configuration.dockerSocket, group: group, accepted: accepted)

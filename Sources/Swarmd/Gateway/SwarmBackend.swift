@@ -53,6 +53,12 @@ public protocol SwarmBackend: Sendable {
     ///
     /// - Parameter network: the swarm's ID of it.
     func release(container: String, from network: String) async
+    /// Checks that a standalone container may start with its addresses. `started` must follow if it returns an ID.
+    ///
+    /// - Returns: the container's ID; nil if it is in no network of the swarm.
+    func checkStart(of container: String) async throws -> String?
+    /// Completes the networks of a container that has started.
+    func started(_ container: String) async
 
     /// The swarm's events from now on. The stream stays silent while this node is not a manager.
     func events() async -> AsyncStream<SwarmEvent>
@@ -127,11 +133,12 @@ public struct ContainerAttachment: Sendable, Equatable {
     public var id: String
     /// The network's name, in the swarm and in the engine.
     public var network: String
-    public var address: IPv4Address
+    /// Nil in a node-local network, where the engine chooses it.
+    public var address: IPv4Address?
     /// The network's DNS server.
     public var resolver: IPv4Address?
 
-    public init(id: String, network: String, address: IPv4Address, resolver: IPv4Address?) {
+    public init(id: String, network: String, address: IPv4Address?, resolver: IPv4Address?) {
         self.id = id
         self.network = network
         self.address = address

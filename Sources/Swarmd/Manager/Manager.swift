@@ -32,9 +32,12 @@ public struct Manager: Sendable {
     ///   - store: sealed with `dataKeys`.
     ///   - leadership: yields the current leadership at every change.
     ///   - listen: address of the management port.
+    ///   - storePeers: the addresses at which other members of the store can reach this manager's.
+    ///   - hostNetworks: returns the networks that this host needs.
     public init(
         nodeID: String, store: any Store, members: any StoreMembers, leadership: AsyncStream<LeadershipState>,
-        dataKeys: DataKeyRing, identity: ServerIdentity, listen: HostPort, group: MultiThreadedEventLoopGroup, logger: Logger,
+        dataKeys: DataKeyRing, identity: ServerIdentity, listen: HostPort, storePeers: [HostPort] = [],
+        hostNetworks: @escaping @Sendable () -> [IPv4Block] = { [] }, group: MultiThreadedEventLoopGroup, logger: Logger,
         now: @escaping @Sendable () -> Timestamp
     ) throws {
         self.nodeID = nodeID
@@ -46,16 +49,19 @@ public struct Manager: Sendable {
         objects = ClusterStore(store)
         certificates = CertificateService(objects: objects, now: now)
         view = ClusterView(store, logger: logger)
-        control = Control(objects, members: members, view: view, now: now)
+        control = Control(objects, members: members, view: view, hostNetworks: hostNetworks, now: now)
         let warnings = NodeWarnings(logger)
         let authorization = Authorization(objects: objects, view: view, warnings: warnings)
         server = try ManagementServer(
             host: listen.host, port: listen.port, identity: identity,
             services: [
                 certificates,
-                MembershipService(objects: objects, members: members, view: view, now: now),
+                MembershipService(objects: objects, members: members, view: view, now: now, storePeers: storePeers) {
+                    await PortState.best(of: [$0], group: group) == .blocked
+                },
                 DispatcherService(
-                    leaderTerm: leaderTerm, view: view, authorization: authorization, warnings: warnings, now: now),
+                    leaderTerm: leaderTerm, view: view, control: control, authorization: authorization, warnings: warnings,
+                    now: now),
                 LogService(leaderTerm: leaderTerm, view: view, authorization: authorization),
                 AttachmentService(leaderTerm: leaderTerm, view: view, now: now),
             ], interceptors: [authorization], group: group)

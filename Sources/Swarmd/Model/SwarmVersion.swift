@@ -21,6 +21,9 @@ public struct SwarmVersion: Codable, Sendable, Equatable {
     /// The first version with swap limits of services.
     public static let swapLimits: UInt32 = 3
 
+    /// The first version with node-local networks, a container MTU of its own, and addresses that containers share.
+    public static let localNetworks: UInt32 = 4
+
     /// The version of swarms that have not recorded any.
     public static let first = SwarmVersion(1, release: "0.1.0")
 }
@@ -42,7 +45,8 @@ public struct SupportedVersions: Sendable, Equatable, CustomStringConvertible {
     /// | 1 | |
     /// | 2 | nodes report the versions that they support |
     /// | 3 | services have swap limits |
-    public static let ofThisRelease = SupportedVersions(1, 3)
+    /// | 4 | node-local networks; networks have a container MTU; standalone containers share addresses |
+    public static let ofThisRelease = SupportedVersions(1, 4)
 
     /// The versions of a swarmd that reports none.
     public static let unreported = SupportedVersions(1, 1)

@@ -57,17 +57,20 @@ public struct TaskRecord: Codable, Sendable, Equatable {
         }
     }
 
-    /// A task's addresses in an overlay network.
+    /// A task's place in a network.
     public struct Attachment: Codable, Sendable, Equatable {
         public var networkID: String
         /// CIDR.
         public var addresses: [String]
         public var aliases: [String]
+        /// The spec from which the node creates a node-local network. The task has no addresses then.
+        public var localSpec: NetworkSpec?
 
-        public init(networkID: String, addresses: [String], aliases: [String] = []) {
+        public init(networkID: String, addresses: [String], aliases: [String] = [], localSpec: NetworkSpec? = nil) {
             self.networkID = networkID
             self.addresses = addresses
             self.aliases = aliases
+            self.localSpec = localSpec
         }
     }
 
@@ -145,6 +148,8 @@ public struct TaskRecord: Codable, Sendable, Equatable {
 
     /// True if the task only attaches a standalone container to a network.
     public var isAttachment: Bool { spec.runtime == Self.attachmentRuntime }
+
+    public var hasLocalNetworks: Bool { networks.contains { $0.localSpec != nil } }
 
     /// The name of the task's container: `web.1.<id>`, or `web.<node>.<id>` for global services.
     public var name: String { "\(serviceName).\(slot.map(String.init) ?? nodeID ?? "").\(id)" }

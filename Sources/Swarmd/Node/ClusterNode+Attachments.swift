@@ -48,8 +48,14 @@ extension ClusterNode {
 
     public func release(container: String, from network: String) async {
         guard let worker = state.node?.agent.worker else { return }
-        await releaseAddresses(await worker.release(container: container, from: network))
+        await releaseAddresses(await worker.disconnected(container, from: network))
     }
+
+    public func checkStart(of container: String) async throws -> String? {
+        try await state.node?.agent.worker.checkStart(of: container)
+    }
+
+    public func started(_ container: String) async { await state.node?.agent.worker.follow(container) }
 
     /// Releases the addresses of all standalone containers on this node, which leaves the swarm.
     func releaseAllAddresses() async {

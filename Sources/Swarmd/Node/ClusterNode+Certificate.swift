@@ -136,13 +136,14 @@ extension ClusterNode {
     /// Enters this member's present address into the store, as soon as there is a leader. If this member cannot reach the leader, the
     /// leader enters the address when the node reports it.
     func announceAddress(of runtime: ManagerRuntime) async {
-        let url = "https://\(runtime.advertise.storePeer)"
         while !Task.isCancelled {
             do {
                 let own = try await runtime.members.status().memberID
                 guard let member = try await runtime.members.members(within: .seconds(5)).first(where: { $0.id == own }) else {
                     return
                 }
+                // Another program may have taken the preferred port.
+                let url = runtime.advertise.storePeerURL(after: runtime.storePeers.count > 1 ? member.peerURLs.first : nil)
                 if member.peerURLs == [url] { return }
                 try await runtime.members.updatePeerURL(own, to: url, within: .seconds(5))
                 return logger.notice("the store has this member's new address", metadata: ["url": "\(url)"])

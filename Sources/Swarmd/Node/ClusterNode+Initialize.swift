@@ -45,7 +45,7 @@ extension ClusterNode {
             runtime = try await ManagerRuntime.start(
                 ManagerRuntime.Parts(credentials: record.credentials, keys: keys, listen: listen, advertise: advertise),
                 .newCluster, within: Self.startLimit, in: environment
-            ) { [files = files] objects, status in
+            ) { [files = files, host = environment.hostNetworks()] objects, status in
                 var node = Node(
                     id: identity.nodeID, now: time, role: .manager, availability: availability, address: advertise.host,
                     certificateExpiry: Timestamp(identity.notAfter))
@@ -54,7 +54,7 @@ extension ClusterNode {
                 // As the node's first session will report it. Otherwise that report would change the node's version, and an update that a
                 // client starts right after the init would fail.
                 node.apply(NodeReport(await description.value, of: record, isServing: true, tunnelKey: tunnelKey), sender: nil)
-                try await objects.initialize(plan.cluster, with: node)
+                try await objects.initialize(plan.cluster, with: node, host: host)
                 try files.save(record.membership)
             }
         } catch {

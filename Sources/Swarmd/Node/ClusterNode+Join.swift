@@ -119,7 +119,13 @@ extension ClusterNode {
 
         var runtime: ManagerRuntime?
         if record.role == .manager {
-            let joined = try await ManagerRuntime.join(record, through: managerClient, in: environment)
+            let joined: ManagerRuntime.Joined
+            do {
+                joined = try await ManagerRuntime.join(record, through: managerClient, in: environment)
+            } catch {
+                try? await makeAgent().leave()
+                throw error
+            }
             record.membership.hasStore = true
             record.unlockKey = joined.unlockKey
             runtime = joined.runtime

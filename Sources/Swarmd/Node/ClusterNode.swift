@@ -89,7 +89,8 @@ public actor ClusterNode {
             files: NodeFiles(
                 stateDirectory: configuration.stateDirectory, runDirectory: configuration.runDirectory,
                 credentialsLink: configuration.certificatesLink),
-            group: group, logger: logger, now: now)
+            group: group, logger: logger,
+            hostNetworks: { configuration.hasOverlayNetworks ? HostNetworks.current() : [] }, now: now)
         self.describe = describe
         self.checkEngine = checkEngine
     }

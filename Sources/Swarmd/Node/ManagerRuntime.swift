@@ -24,6 +24,8 @@ struct ManagerRuntime: Sendable {
     let nodeID: String
     /// The management port's address for other nodes.
     let advertise: HostPort
+    /// The addresses at which other members of the store can reach this one.
+    let storePeers: [HostPort]
     /// Identifies this start of the manager.
     let id = UUID()
     /// All changes of the swarm since the manager started, for one listener.
@@ -36,6 +38,8 @@ struct ManagerRuntime: Sendable {
         let files: NodeFiles
         let group: MultiThreadedEventLoopGroup
         let logger: Logger
+        /// Returns the networks that new subnets have to avoid.
+        let hostNetworks: @Sendable () -> [IPv4Block]
         let now: @Sendable () -> Timestamp
     }
 
@@ -46,6 +50,8 @@ struct ManagerRuntime: Sendable {
         var advertise: HostPort
         /// Keeps a new store apart from others of the same swarm at the same addresses; nil if there was none before.
         var storeToken: String?
+        /// The address with which a new member has joined; nil for the usual one.
+        var storePeer: HostPort?
 
         /// The address to bind. The client's default, 0.0.0.0, stands for both families.
         var binding: HostPort {
@@ -68,12 +74,13 @@ struct ManagerRuntime: Sendable {
     ) async throws -> ManagerRuntime {
         let (group, logger) = (environment.group, environment.logger)
         let listen = parts.binding
-        for endpoint in [listen, listen.storePeer] { try await requireFree(endpoint, group: group) }
+        let peers = try await freeStorePeers(listen: listen, advertise: parts.advertise, group: group)
         let files = environment.files
         let nodeID = parts.credentials.identity.nodeID
         let configuration = EtcdConfiguration(
             name: nodeID, dataDirectory: files.store, socketDirectory: files.storeSocket,
-            peerListenURL: "https://\(listen.storePeer)", peerAdvertiseURL: "https://\(parts.advertise.storePeer)",
+            peerListenURL: peers.listen.map { "https://\($0)" }.joined(separator: ","),
+            peerAdvertiseURL: "https://\(parts.storePeer ?? parts.advertise.storePeer)",
             peerIdentity: try parts.keys.peer.write(to: files), start: start,
             clusterToken: parts.storeToken ?? parts.credentials.identity.clusterID)
         let process = try EtcdProcess(configuration, group: group, logger: logger)
@@ -96,7 +103,8 @@ struct ManagerRuntime: Sendable {
             let identity = try ServerIdentity(parts.credentials)
             let manager = try Manager(
                 nodeID: nodeID, store: store, members: members, leadership: leadership.states(), dataKeys: dataKeys,
-                identity: identity, listen: listen, group: group, logger: logger, now: environment.now)
+                identity: identity, listen: listen, storePeers: peers.advertise, hostNetworks: environment.hostNetworks,
+                group: group, logger: logger, now: environment.now)
             let changes = manager.view.changes()
             let task = Task(executorPreference: Task.executor) { try await manager.run() }
             guard await manager.port != nil else {
@@ -105,7 +113,7 @@ struct ManagerRuntime: Sendable {
             }
             return ManagerRuntime(
                 manager: manager, identity: identity, store: store, dataKeys: dataKeys, members: members, nodeID: nodeID,
-                advertise: parts.advertise, changes: changes, process: process, task: task)
+                advertise: parts.advertise, storePeers: peers.advertise, changes: changes, process: process, task: task)
         } catch {
             await process.stop(grace: .seconds(1))
             throw error
@@ -150,6 +158,19 @@ struct ManagerRuntime: Sendable {
     func reloadAuthorities() async throws { try await process.reloadAuthorities(within: Self.authorityTimeout) }
 
     private static let authorityTimeout: Duration = .seconds(30)
+
+    /// Returns the addresses of the store's peer ports, without the preferred one if another program has it or nothing leads there.
+    ///
+    /// - Throws: if a port that the manager needs is taken.
+    static func freeStorePeers(
+        listen: HostPort, advertise: HostPort, group: MultiThreadedEventLoopGroup
+    ) async throws -> (listen: [HostPort], advertise: [HostPort]) {
+        for endpoint in [listen, listen.storePeer] { try await requireFree(endpoint, group: group) }
+        guard listen.port == advertise.port, (try? await requireFree(listen.storePeers[0], group: group)) != nil else {
+            return ([listen.storePeer], [advertise.storePeer])
+        }
+        return (listen.storePeers, advertise.storePeers)
+    }
 
     /// Checks that a port is free. etcd would retry for long instead of reporting it.
     private static func requireFree(_ endpoint: HostPort, group: MultiThreadedEventLoopGroup) async throws {
@@ -202,86 +223,6 @@ struct ManagerRuntime: Sendable {
         switch result {
         case .success, .failure(is CancellationError): return .stopped
         case .failure(let error): return .failed(error)
-        }
-    }
-}
-
-extension ManagerRuntime {
-    /// A manager that has just joined the others.
-    struct Joined: Sendable {
-        let runtime: ManagerRuntime
-        /// Set if autolock is on. The node's keys on disk are sealed with it already.
-        let unlockKey: UnlockKey?
-    }
-
-    /// Joins the store of the swarm's managers, and starts a manager on it.
-    ///
-    /// - Parameter record: with a manager's certificate.
-    static func join(
-        _ record: NodeRecord, through client: ManagerClient, in environment: Environment
-    ) async throws -> Joined {
-        let defaultPort = HostAddresses.defaultPort
-        guard let advertise = HostPort(record.membership.advertiseAddress, defaultPort: defaultPort),
-            let listen = HostPort(record.membership.listenAddress, defaultPort: defaultPort)
-        else { throw APIError(500, "the address of this node is unknown: leave the swarm and join it again") }
-        // Otherwise the store would wait for a member that cannot start.
-        for endpoint in [listen, listen.storePeer] { try await requireFree(endpoint, group: environment.group) }
-        // etcd would resume from the data of an earlier membership.
-        try environment.files.eraseStore()
-        let request = WireJoinRequest.with {
-            $0.address = advertise.description
-            $0.peerAddress = advertise.storePeer.description
-            $0.versions = SupportedVersions.ofThisRelease.wire
-        }
-        let answer = try await retrying(for: Timeouts.ofThisHost.request, every: .milliseconds(250)) {
-            try await client.callAny(except: advertise) {
-                try await WireMembership.Client(wrapping: $0).join(request, options: .within(.seconds(15)))
-            }
-        }
-        let keys = try ManagerKeys(answer)
-        let unlockKey = try answer.unlockKey.isEmpty ? nil : UnlockKey(parsing: String(decoding: answer.unlockKey, as: UTF8.self))
-        let folder = environment.files.credentialFolder
-        try folder.save(record.credentials, unlockKey: unlockKey)
-        try folder.save(keys, unlockKey: unlockKey)
-        let runtime = try await start(
-            Parts(credentials: record.credentials, keys: keys, listen: listen, advertise: advertise),
-            .join(answer.members.map { EtcdConfiguration.Peer(name: $0.nodeID, url: $0.peerURL) }),
-            within: Timeouts.ofThisHost.request * 3, in: environment)
-        do {
-            // The member gets its vote once it has caught up.
-            try await retrying(for: Timeouts.ofThisHost.request * 3, every: .milliseconds(100)) {
-                _ = try await client.callAny(except: advertise) {
-                    try await WireMembership.Client(wrapping: $0).confirm(WireConfirmRequest(), options: .within(.seconds(10)))
-                }
-            }
-        } catch {
-            await runtime.stop()
-            throw error
-        }
-        return Joined(runtime: runtime, unlockKey: unlockKey)
-    }
-
-    /// Repeats a call until it succeeds, is refused for good, or the time is over.
-    private static func retrying<Answer: Sendable>(
-        for limit: Duration, every pause: Duration, _ call: () async throws -> Answer
-    ) async throws -> Answer {
-        let end = ContinuousClock.now + limit
-        while true {
-            do {
-                return try await call()
-            } catch let error as RPCError where [.invalidArgument, .permissionDenied, .notFound].contains(error.code) {
-                throw error
-            } catch {
-                try Task.checkCancellation()
-                guard ContinuousClock.now < end else {
-                    let reason = (error as? RPCError)?.message ?? "\(error)"
-                    throw APIError(
-                        503,
-                        "the managers of the swarm have not admitted this node as a manager within \(limit.components.seconds) s "
-                            + "(\(reason)). They may be busy: join again")
-                }
-                try await Task.sleep(for: pause)
-            }
         }
     }
 }

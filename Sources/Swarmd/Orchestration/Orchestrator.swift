@@ -294,10 +294,11 @@ extension Orchestrator {
     /// - Parameters:
     ///   - attachment: A task with a node, one network and no address.
     ///   - address: The requested address; nil for any.
+    ///   - sharing: Accepts an address that other standalone containers have. Their nodes refuse to run two of them at once.
     /// - Returns: The task with its address.
     /// - Throws: `notFound` for an unknown node, `failedPrecondition` if the address is not available.
     public mutating func attach(
-        _ attachment: TaskRecord, address: IPv4Address?, now: Timestamp
+        _ attachment: TaskRecord, address: IPv4Address?, sharing: Bool = false, now: Timestamp
     ) throws(APIError) -> TaskRecord {
         guard let node = attachment.nodeID, nodes[node] != nil else {
             throw .remote(.notFound, "node \(attachment.nodeID ?? "") not found")
@@ -305,7 +306,7 @@ extension Orchestrator {
         var requested: [String: IPv4Address] = [:]
         if let address, let network = attachment.spec.networkIDs.first { requested[network] = address }
         do throws(AddressAllocator.Failure) {
-            var (task, peers) = try addresses.attach(attachment, requested: requested)
+            var (task, peers) = try addresses.attach(attachment, requested: requested, sharing: sharing)
             task.enter(.assigned, now: now, message: "container attached to network")
             record(task)
             attachmentChanges += peers.map(Change.peer) + [.create(task)]

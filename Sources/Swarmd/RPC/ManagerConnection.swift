@@ -89,12 +89,6 @@ public struct ManagerUnreachable: Error, CustomStringConvertible, Sendable {
     public var description: String { "cannot reach the manager at \(address): \(reason)" }
 }
 
-extension HostPort {
-    /// The address of etcd's peer port on the same node, derived from the address of its management port. The distance between
-    /// the ports is fixed (2377 and 2380), so the peer port needs no configuration.
-    public var storePeer: HostPort { HostPort(host: host, port: port + 3) }
-}
-
 extension Duration {
     var milliseconds: Int64 { components.seconds * 1000 + components.attoseconds / 1_000_000_000_000_000 }
 }

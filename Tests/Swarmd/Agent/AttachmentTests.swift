@@ -84,7 +84,7 @@ struct AttachmentTests {
             await worker.apply(Self.assignments())
             let found = try await endpoint
             #expect(found.networkName == "front-name" && found.endpoint.network == "e1")
-            #expect("\(found.endpoint.address)" == "10.0.1.7" && found.endpoint.resolver == IPv4Address("10.0.1.4"))
+            #expect(found.endpoint.address == IPv4Address("10.0.1.7") && found.endpoint.resolver == IPv4Address("10.0.1.4"))
         }
     }
 

@@ -155,6 +155,13 @@ import Testing
     @Test func `services may share an alias`() throws {
         var networks = Self.networks
         networks.add(service: "blue", in: "front", "10.0.1.20", aliases: ["www"])
+        // Without a ready task, a service is no part of the answer.
+        let alone = try Self.ask("www", from: "10.0.1.11", NameTable(networks, nodeID: "n1"))
+        #expect(alone == (try Self.ask("www", from: "10.0.1.11")))
+        networks.endpoints[.init("front", "b1")] = EndpointAssignment(
+            networkID: "front", taskID: "b1", taskName: "blue.1.b1",
+            serviceID: try #require(networks.services.values.first { $0.name == "blue" }).id, serviceName: "blue",
+            addresses: ["10.0.1.21/24"], nodeID: "n2", isReady: true)
         let table = NameTable(networks, nodeID: "n1")
         guard case .records(let records) = try Self.ask("www", from: "10.0.1.11", table) else {
             Issue.record("no records")

@@ -15,7 +15,7 @@ struct OverlayTests {
         try await OverlayFixture.with { fixture in
             await fixture.overlay.update(.sample("front", own: "10.0.1.4/24"))
             let endpoints = try await fixture.overlay.endpoints(of: .sample(in: "front", "10.0.1.7/24"))
-            #expect(endpoints?.map { "\($0.address)" } == ["10.0.1.7"])
+            #expect(endpoints?.map(\.address?.description) == ["10.0.1.7"])
             #expect(endpoints?.map { $0.resolver.map { "\($0)" } } == ["10.0.1.4"])
             #expect(fixture.layer.applied.last?.networks["front"]?.name == "front")
             let network = try #require(await fixture.engine.networks[endpoints?[0].network ?? ""])
@@ -30,7 +30,7 @@ struct OverlayTests {
             configuration.attachNetworks(of: .sample(in: "front", "10.0.1.7/24"), endpoints: endpoints ?? [])
             #expect(configuration.host.nameservers == ["10.0.1.4"])
             let endpoint = configuration.networking?.endpoints[endpoints?[0].network ?? ""]
-            #expect(endpoint?.addresses.address == "10.0.1.7" && endpoint?.mac == "02:42:0a:00:01:07")
+            #expect(endpoint?.addresses?.address == "10.0.1.7" && endpoint?.mac == "02:42:0a:00:01:07")
         }
     }
 

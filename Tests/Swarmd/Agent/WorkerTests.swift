@@ -115,9 +115,9 @@ struct WorkerTests {
             var configuration = ContainerConfiguration(image: "busybox", labels: [:])
             configuration.attachNetworks(
                 of: .sample(),
-                endpoints: try ["n2", "n1", "n3"].enumerated().map { number, network in
+                endpoints: ["n2", "n1", "n3"].enumerated().map { number, network in
                     ContainerEndpoint(
-                        networkID: network, network: network, address: try #require(IPv4Address("10.0.\(number).3")),
+                        networkID: network, network: network, address: IPv4Address("10.0.\(number).3"),
                         resolver: nil)
                 })
             let id = try await client.create(configuration, name: "web")

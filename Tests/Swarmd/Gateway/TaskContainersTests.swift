@@ -42,7 +42,18 @@ struct TaskContainersTests {
 
     @Test func `other filters may contain the same word`() async throws {
         let answer = try await Self.ask(#"filters={"name":["is-task"]}"#)
-        #expect(answer.status == 200 && answer.text.contains(#""name":["is-task"]"#), "\(answer)")
+        #expect(
+            answer.status == 200 && answer.text.removingPercentEncoding?.contains(#""name":["is-task"]"#) == true, "\(answer)")
+    }
+
+    @Test func `a start is refused if the container's address is in use`() async throws {
+        try await GatewayFixture.with { gateway in
+            let statuses = try await blocking {
+                try ["twin", "attached", "plain"].map { try gateway.connect().ask("POST", "/containers/\($0)/start")?.status }
+            }
+            #expect(statuses == [400, 200, 200])
+            #expect(await gateway.backend.calls == ["started ddd4"])
+        }
     }
 
     @Test func `an invalid value is refused`() async throws {

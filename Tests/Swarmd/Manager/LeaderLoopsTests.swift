@@ -18,7 +18,7 @@ import Testing
         func add(peerURL: String, node: String) async throws -> (id: UInt64, all: [UInt64: String]) { (1, [1: peerURL]) }
         func confirm(_ id: UInt64) async throws -> Bool { true }
         func remove(_ id: UInt64) async throws { removed.withLock { $0.append(id) } }
-        func move(_ id: UInt64, to peerURL: String) async throws {}
+        func move(_ id: UInt64, to peerURL: (String?) -> String) async throws {}
         func voters() async throws -> Set<UInt64> { [1, 2] }
         func transferLeadership(to id: UInt64) async throws { successors.withLock { $0.append(id) } }
         func hasSpace() async -> Bool { true }

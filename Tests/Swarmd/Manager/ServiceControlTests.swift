@@ -149,14 +149,14 @@ import Testing
         #expect(!shown.contains("first") && !shown.contains("third"))
     }
 
-    @Test func `a job runs again after each spec change`() async throws {
+    @Test func `a job runs again after each update`() async throws {
         let id = try await fixture.create("job") { $0.mode = ServiceMode(replicatedJob: .init(maxConcurrent: 3)) }
         #expect(try await control.service("job").jobStatus?.iteration.index == 0)
         #expect(try await control.service("job").spec.mode?.replicatedJob?.totalCompletions == 3)
         try await fixture.update("job") { $0.taskTemplate.forceUpdate = 1 }
         #expect(try await control.service("job").jobStatus?.iteration.index == 1)
         try await fixture.update("job")
-        #expect(try await fixture.objects.service(id)?.value.jobIteration == 1)
+        #expect(try await fixture.objects.service(id)?.value.jobIteration == 2)
     }
 
     @Test func `an equivalent spec does not replace tasks`() async throws {

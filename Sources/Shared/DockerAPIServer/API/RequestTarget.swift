@@ -52,6 +52,15 @@ package struct RequestTarget: Equatable {
         }
     }
 
+    /// The encoded path and query.
+    package var text: String {
+        let pairs = query.sorted { $0.key < $1.key }.flatMap { name, values in
+            values.map { PercentEncoding.encode(name) + "=" + PercentEncoding.encode($0) }
+        }
+        return (version.map { "/v\($0)/" } ?? "/") + path.map(PercentEncoding.encode).joined(separator: "/")
+            + (pairs.isEmpty ? "" : "?" + pairs.joined(separator: "&"))
+    }
+
     /// Returns the first value of a parameter, or an empty string.
     package func value(_ name: String) -> String { query[name]?.first ?? "" }
 

@@ -3,7 +3,8 @@ import SwarmModel
 
 /// An address reservation for a standalone container of this node in an overlay network.
 ///
-/// The leader allocates it before the engine creates the container, and frees it once the container is gone.
+/// The leader allocates it before the engine creates the container, and frees it once the container is gone. Other containers may
+/// request the same address, but only one of them can run.
 struct Attachment: Sendable {
     /// The task that stands for the reservation in the store. Its status names the container, once there is one.
     var task: TaskRecord
@@ -11,6 +12,8 @@ struct Attachment: Sendable {
     var since: ContinuousClock.Instant
     /// True once managers have assigned the task. If an assigned task is missing from a later assignment, it has been deleted.
     var isAssigned: Bool
+    /// True if the container is also in a network that is no overlay network.
+    var hasLocalNetworks = false
 
     var containerID: String? { task.status.container?.id }
     var isReleased: Bool { task.status.state.isTerminal }
@@ -38,7 +41,7 @@ public struct AttachedEndpoint: Sendable, Equatable {
 extension Attachment {
     /// Returns true if a container uses this reservation's address.
     func isHeld(by container: AttachableContainer) -> Bool {
-        address.map { container.addresses.contains($0) } ?? false
+        address.map(container.addresses.contains) ?? container.networks.contains(task.networks.first?.localSpec?.name ?? "")
     }
 }
 
@@ -48,6 +51,8 @@ struct AttachableContainer: Decodable, Sendable {
     var state: String
     /// The addresses requested at creation (`IPAMConfig`), not those the engine chose.
     var addresses: Set<String>
+    /// The names of its networks.
+    var networks: Set<String>
 
     private enum CodingKeys: String, CodingKey {
         case id = "Id"
@@ -75,6 +80,7 @@ struct AttachableContainer: Decodable, Sendable {
         id = try values.decode(String.self, forKey: .id)
         state = try values.decodeIfPresent(String.self, forKey: .state) ?? ""
         let networks = try values.decodeIfPresent(Settings.self, forKey: .settings)?.networks ?? [:]
+        self.networks = Set(networks.keys)
         addresses = Set(networks.values.compactMap { $0.asked?.address })
     }
 }

@@ -31,7 +31,9 @@ extension EngineClient {
         }
     }
 
-    /// Reports each container that was started or removed, until cancelled or until the engine closes the stream.
+    private static let lifeEvents = ["start", "die", "destroy"]
+
+    /// Reports each container that has started, ended or was removed, until cancelled or until the engine closes the stream.
     ///
     /// - Parameter begun: called once the engine has subscribed this client.
     func changes(
@@ -41,7 +43,7 @@ extension EngineClient {
         var request = Request(.GET, "/events")
         request.query = [
             ("since", Self.instant(since)),
-            ("filters", try Self.filters(["type": ["container"], "event": ["start", "destroy"]])),
+            ("filters", try Self.filters(["type": ["container"], "event": Self.lifeEvents])),
         ]
         request.timeout = nil
         try await stream(request) { _, response in
@@ -52,7 +54,7 @@ extension EngineClient {
                 lines.append(bytes)
                 while let line = lines.next() {
                     guard let message = try? decoder.decode(EventMessage.self, from: Data(line.readableBytesView)),
-                        message.kind == "container", ["start", "destroy"].contains(message.action)
+                        message.kind == "container", Self.lifeEvents.contains(message.action)
                     else { continue }
                     await each(message.actor.id, message.action == "destroy")
                 }

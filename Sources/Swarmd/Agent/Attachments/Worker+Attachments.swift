@@ -23,8 +23,9 @@ extension Worker {
                 // Subscribe before checking, so that no change is missed.
                 let changes = networkChanges.subscribe()
                 // Until this endpoint has arrived from the managers, the known networks may be older than the reservation.
-                if hasEndpoints(for: task), let endpoint = try await networks.endpoints(of: task)?.first,
-                    let name = nodeNetworks.networks[endpoint.networkID]?.name
+                if hasEndpoints(for: task), let overlays = try await networks.endpoints(of: task),
+                    let endpoint = try await localNetworks.endpoints(of: task, besides: overlays).first,
+                    let name = task.networks.first?.localSpec?.name ?? nodeNetworks.networks[endpoint.networkID]?.name
                 {
                     return AttachedEndpoint(id: task.id, networkName: name, endpoint: endpoint)
                 }
@@ -41,22 +42,91 @@ extension Worker {
     }
 
     private func hasEndpoints(for task: TaskRecord) -> Bool {
-        task.networks.allSatisfy { nodeNetworks.endpoints[NodeNetworks.Key($0.networkID, task.id)] != nil }
+        task.networks.allSatisfy { $0.localSpec != nil || nodeNetworks.endpoints[NodeNetworks.Key($0.networkID, task.id)] != nil }
     }
 
     /// Records the container that uses a reservation.
-    public func attached(_ id: String, container: String) {
+    public func attached(_ id: String, container: String) async {
         guard var attachment = attachments[id], !attachment.isReleased else { return }
         attachment.task.status = TaskRecord.Status(
-            state: .running, timestamp: now(), message: "started", container: SwarmTask.ContainerStatus(id: container))
+            state: .running, timestamp: now(), message: "started", container: SwarmTask.ContainerStatus(id: container, pid: 0))
         save(attachment)
-        Task { await self.correctAddresses(of: container) }
+        await follow(container)
+    }
+
+    /// Checks that no container on another node runs with an address of this one. The engine checks those on this node.
+    ///
+    /// - Parameter name: the container's name or ID.
+    /// - Returns: the container's ID; nil if it is in no swarm network.
+    public func checkStart(of name: String) async throws -> String? {
+        guard hasAttachments, let container = try? await engine.inspect(name)?.id, !attachments(of: container).isEmpty else {
+            return nil
+        }
+        // The other container may just have stopped.
+        let limit = ContinuousClock.now + .seconds(2)
+        while let (network, address) = attachments(of: container).lazy.compactMap(conflict).first {
+            guard ContinuousClock.now < limit else {
+                let reason = APIError.remote(.failedPrecondition, "Address already in use: \(address) in network \(network)")
+                throw APIError(reason.status, "Could not attach to network \(network): \(reason.message)")
+            }
+            try await Task.sleep(for: .milliseconds(50))
+        }
+        return container
+    }
+
+    private func conflict(of attachment: Attachment) -> (network: String, address: String)? {
+        guard let own = attachment.task.networks.first, let address = attachment.address,
+            nodeNetworks.endpoints.values.contains(where: {
+                $0.isReady && $0.nodeID != configuration.nodeID && $0.networkID == own.networkID && $0.addresses == own.addresses
+            })
+        else { return nil }
+        return (nodeNetworks.networks[own.networkID]?.name ?? own.networkID, address)
+    }
+
+    private func attachments(of container: String) -> [Attachment] {
+        attachments.values.filter { $0.containerID == container && !$0.isReleased }.sorted { $0.task.id < $1.task.id }
+    }
+
+    /// Reports whether a container runs, and completes the set-up of its networks if it does.
+    ///
+    /// - Parameter left: the resolver of a network that it has just left.
+    public func follow(_ container: String, left: IPv4Address? = nil) async {
+        guard left != nil || !attachments(of: container).isEmpty, let found = try? await engine.inspect(container) else { return }
+        let own = attachments(of: container)
+        let hasLocalNetworks = found.networkSettings?.networks?.count ?? 0 > own.count { $0.address != nil }
+        for var attachment in own
+        where attachment.task.status.container?.pid != found.state.pid || attachment.hasLocalNetworks != hasLocalNetworks {
+            attachment.task.status.container?.pid = found.state.pid
+            attachment.hasLocalNetworks = hasLocalNetworks
+            save(attachment)
+        }
+        if isComplete { await networks.update(annotated(nodeNetworks)) }
+        guard found.state.pid > 0 else { return }
+        await redirectNames(of: found, left: left)
+        correctAddresses(of: found)
+    }
+
+    /// Lets a container find services in networks that it has joined after its creation. See `NameRedirection`.
+    private func redirectNames(of found: ContainerInspection, left: IPv4Address?) async {
+        // The names of a task's container are those of the task.
+        guard let namespace = found.networkSettings?.namespace.nonEmpty, found.config.labels?[TaskLabels.taskID] == nil else {
+            return
+        }
+        do {
+            var endpoints: [ContainerEndpoint] = []
+            for attachment in attachments(of: found.id) { endpoints += try await networks.endpoints(of: attachment.task) ?? [] }
+            let redirection = NameRedirection(
+                namespace: namespace, configured: (found.host?.nameservers ?? []).compactMap { IPv4Address($0) },
+                endpoints: endpoints, left: left, upstreams: ResolverFile.remoteServers())
+            if left != nil || !redirection.table.isEmpty { try await networks.redirectNames(redirection) }
+        } catch {
+            logger.warning("a container may find no services", metadata: ["container": "\(found.id)", "error": "\(error)"])
+        }
     }
 
     /// Makes sure that other nodes can reach a running container. See `ContainerAddresses`.
-    private func correctAddresses(of container: String) async {
-        let own = Set(attachments.values.filter { $0.containerID == container && !$0.isReleased }.compactMap(\.address))
-        guard !own.isEmpty, let found = try? await engine.inspect(container), found.state.pid > 0 else { return }
+    private func correctAddresses(of found: ContainerInspection) {
+        let own = Set(attachments(of: found.id).compactMap(\.address))
         let endpoints = (found.networkSettings?.networks ?? [:]).values.compactMap { $0 }.filter {
             own.contains($0.address ?? "")
         }
@@ -67,7 +137,7 @@ extension Worker {
         do {
             try ContainerAddresses.correct(Set(addresses), in: "/proc/\(found.state.pid)/ns/net")
         } catch {
-            logger.warning("cannot set a container's MAC address", metadata: ["container": "\(container)", "error": "\(error)"])
+            logger.warning("cannot set a container's MAC address", metadata: ["container": "\(found.id)", "error": "\(error)"])
         }
     }
 
@@ -93,6 +163,16 @@ extension Worker {
         return ids
     }
 
+    /// Releases the reservation of a container that was disconnected from a network, and repairs its names.
+    ///
+    /// - Returns: the IDs of the released attachments.
+    public func disconnected(_ container: String, from network: String) async -> [String] {
+        let resolver = nodeNetworks.networks[network].flatMap { IPv4Address(cidr: $0.address) }
+        let ids = release(container: container, from: network)
+        await follow(container, left: resolver)
+        return ids
+    }
+
     public var hasAttachments: Bool { attachments.values.contains { !$0.isReleased } }
 
     // MARK: What managers say
@@ -110,7 +190,10 @@ extension Worker {
         guard let attachment = attachments.removeValue(forKey: id) else { return }
         store.remove(id)
         unreported.remove(id)
-        if !attachment.isReleased { Task { await self.disconnect([attachment]) } }
+        Task {
+            if !attachment.isReleased { await disconnect([attachment]) }
+            if attachment.task.hasLocalNetworks { removeUnusedLocalNetworks() }
+        }
     }
 
     /// Returns attachments that are missing from a complete assignment, except those that managers have not assigned yet.
@@ -164,7 +247,7 @@ extension Worker {
                         if isRemoved {
                             await self.release(container: container)
                         } else {
-                            await self.correctAddresses(of: container)
+                            await self.follow(container)
                         }
                     }
                 } catch {
@@ -176,6 +259,10 @@ extension Worker {
     }
 
     private var hasOverdue: Bool { attachments.values.contains { !$0.isReleased && $0.isOverdue(at: .now) } }
+
+    private func isAttached(_ container: String, like attachment: Attachment) -> Bool {
+        attachments(of: container).contains { $0.networkID == attachment.networkID }
+    }
 
     /// Catches up with the engine after a gap in its events.
     private func resyncAttachments() async throws {
@@ -190,9 +277,12 @@ extension Worker {
                 }
                 // The container was disconnected through the engine itself.
                 if container.state == "running", !attachment.isHeld(by: container) { release(id) }
-            } else if let container = containers.first(where: attachment.isHeld) {
+                await follow(containerID)
+            } else if let container = containers.first(where: {
+                attachment.isHeld(by: $0) && !isAttached($0.id, like: attachment)
+            }) {
                 // The engine created the container, but the caller never reported it.
-                attached(id, container: container.id)
+                await attached(id, container: container.id)
             } else if attachment.isOverdue(at: .now) {
                 release(id)
             }

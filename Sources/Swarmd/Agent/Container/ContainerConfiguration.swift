@@ -119,8 +119,8 @@ struct NetworkingConfiguration: Encodable, Sendable, Equatable {
     struct Endpoint: Encodable, Sendable, Equatable {
         /// The engine looks networks up by their name otherwise, which may not be unique.
         var network: String
-        var addresses: Addresses
-        var mac: String
+        var addresses: Addresses?
+        var mac: String?
 
         enum CodingKeys: String, CodingKey {
             case network = "NetworkID"
@@ -143,7 +143,7 @@ extension ContainerConfiguration {
     ///
     /// - Parameters:
     ///   - files: mounts for the task's secrets and configs.
-    ///   - endpoints: the task's addresses in overlay networks.
+    ///   - endpoints: the task's places in swarm networks.
     /// - Throws: an error if the spec is invalid or a template cannot be expanded.
     init(_ task: TaskRecord, on node: NodeFacts, files: [Mount] = [], endpoints: [ContainerEndpoint] = []) throws {
         guard let given = task.spec.container, let image = given.image else {
@@ -210,7 +210,7 @@ extension Collection {
 }
 
 extension ContainerConfiguration {
-    /// Connects the container to one of the engine's own networks, to overlay networks, or to the engine's default network.
+    /// Connects the container to one of the engine's own networks, to swarm networks, or to the engine's default network.
     mutating func attachNetworks(of task: TaskRecord, endpoints: [ContainerEndpoint]) {
         if let own = task.spec.networks?.compactMap(\.target).first(where: TaskSpec.predefinedNetworks.contains) {
             host.networkMode = own
@@ -228,7 +228,7 @@ extension NetworkingConfiguration.Endpoint {
     /// The MAC address is derived from the IP address, so other nodes can compute it.
     init(_ endpoint: ContainerEndpoint) {
         self.init(
-            network: endpoint.network, addresses: .init(address: "\(endpoint.address)"),
-            mac: "\(MACAddress(overlay: endpoint.address))")
+            network: endpoint.network, addresses: endpoint.address.map { .init(address: "\($0)") },
+            mac: endpoint.address.map { "\(MACAddress(overlay: $0))" })
     }
 }

@@ -3,6 +3,7 @@ struct ContainerInspection: Decodable, Sendable, Equatable {
     var id: String
     var state: State
     var config: Config
+    var host: Host?
     var networkSettings: NetworkSettings?
 
     struct State: Decodable, Sendable, Equatable {
@@ -42,15 +43,26 @@ struct ContainerInspection: Decodable, Sendable, Equatable {
         }
     }
 
+    struct Host: Decodable, Sendable, Equatable {
+        var nameservers: [String]?
+
+        enum CodingKeys: String, CodingKey {
+            case nameservers = "Dns"
+        }
+    }
+
     struct NetworkSettings: Decodable, Sendable, Equatable {
         /// Bindings by port, such as `80/tcp`.
         var ports: [String: [Binding]?]?
         /// By the network's name.
         var networks: [String: Endpoint?]?
+        /// The file of the network namespace; empty while the container does not run.
+        var namespace: String?
 
         enum CodingKeys: String, CodingKey {
             case ports = "Ports"
             case networks = "Networks"
+            case namespace = "SandboxKey"
         }
     }
 
@@ -77,6 +89,7 @@ struct ContainerInspection: Decodable, Sendable, Equatable {
         case id = "Id"
         case state = "State"
         case config = "Config"
+        case host = "HostConfig"
         case networkSettings = "NetworkSettings"
     }
 }

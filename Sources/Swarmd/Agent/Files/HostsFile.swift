@@ -23,6 +23,8 @@ struct HostsFile: Sendable, Equatable {
         hostname = configuration.hostname
         extraHosts = configuration.host.extraHosts ?? []
         guard !own.isEmpty, own.count < task.networks.count,
+            // Only the engine knows the addresses in node-local networks.
+            addresses.count == own.count,
             // The task has a file of its own.
             !(configuration.host.mounts ?? []).contains(where: { $0.target == Self.target }),
             // Only the engine knows this address.

@@ -15,7 +15,7 @@ struct LogPublisher: Sendable {
             _ = try await dispatcher.publishLogs { writer in
                 // An empty message confirms the subscription, however long the first line takes.
                 try await writer.write(.with { $0.subscription = subscription })
-                try await worker.readLogs(selection) { lines in
+                let gaps = try await worker.readLogs(selection) { lines in
                     for start in stride(from: 0, to: lines.count, by: Self.batchSize) {
                         let part = lines[start..<min(start + Self.batchSize, lines.count)]
                         try await writer.write(
@@ -25,6 +25,12 @@ struct LogPublisher: Sendable {
                             })
                     }
                 }
+                guard !gaps.isEmpty else { return }
+                try await writer.write(
+                    .with { batch in
+                        batch.subscription = subscription
+                        batch.warning = gaps.sorted().joined(separator: ", ")
+                    })
             }
         } catch {
             logger.debug("log subscription ended", metadata: ["subscription": "\(subscription)", "reason": "\(error)"])

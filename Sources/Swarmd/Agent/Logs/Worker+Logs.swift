@@ -8,26 +8,32 @@ extension Worker {
     /// cancelled.
     ///
     /// - Parameter each: receives lines of one task. The containers wait for it.
-    func readLogs(_ selection: LogSelection, each: @escaping @Sendable ([LogLine]) async throws -> Void) async throws {
+    /// - Returns: the reasons why logs are missing.
+    @discardableResult
+    func readLogs(
+        _ selection: LogSelection, each: @escaping @Sendable ([LogLine]) async throws -> Void
+    ) async throws -> Set<String> {
+        let gaps = LogGaps()
         // Subscribe before listing, so that no task is missed.
         let started = selection.follows ? startedTasks.subscribe() : nil
         try await withThrowingDiscardingTaskGroup { group in
             var known: Set<String> = []
             for (id, entry) in entries where selection.matches(entry.task) && entry.task.status.hasRun {
                 known.insert(id)
-                group.addTask { try await self.readLog(of: id, selection, each: each) }
+                group.addTask { try await self.readLog(of: id, selection, gaps, each: each) }
             }
             guard let started else { return }
             for await id in started {
                 guard let task = entries[id]?.task, selection.matches(task), known.insert(id).inserted else { continue }
-                group.addTask { try await self.readLog(of: id, selection, each: each) }
+                group.addTask { try await self.readLog(of: id, selection, gaps, each: each) }
                 if selection.source == .task(id) { return }
             }
         }
+        return gaps.reasons
     }
 
     private func readLog(
-        of taskID: String, _ selection: LogSelection, each: @escaping @Sendable ([LogLine]) async throws -> Void
+        of taskID: String, _ selection: LogSelection, _ gaps: LogGaps, each: @escaping @Sendable ([LogLine]) async throws -> Void
     ) async throws {
         var selection = selection
         let last = LastLine()
@@ -52,9 +58,10 @@ extension Worker {
             } catch let error as APIError {
                 // The container is gone, or its log driver cannot be read.
                 logger.info("cannot read task log", metadata: ["task": "\(taskID)", "error": "\(error)"])
+                if error.status != 404 { gaps.add("failed getting container logs: \(error.message)") }
                 return
             } catch is EngineUnreachable {
-                return
+                return gaps.add("node \(configuration.nodeID) is not available")
             }
         }
     }
@@ -72,6 +79,14 @@ extension LogSelection {
 extension TaskRecord.Status {
     /// True if the container was started, so that it may have a log.
     var hasRun: Bool { state >= .running && container?.id != nil || container?.pid ?? 0 > 0 }
+}
+
+private final class LogGaps: Sendable {
+    private let value = Mutex<Set<String>>([])
+
+    var reasons: Set<String> { value.withLock { $0 } }
+
+    func add(_ reason: String) { value.withLock { _ = $0.insert(reason) } }
 }
 
 /// The time of the last line passed on.

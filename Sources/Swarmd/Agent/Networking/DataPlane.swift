@@ -12,11 +12,14 @@ public protocol DataPlane: Sendable {
     /// Sets the networks this node should have. Returns at once, because heartbeats to the leader wait for this call.
     func update(_ networks: NodeNetworks) async
 
-    /// Returns the endpoints of a task's container once its networks are ready, or nil if managers have not sent one of the
+    /// Returns the endpoints of a task's container once its overlay networks are ready, or nil if managers have not sent one of the
     /// networks yet.
     ///
     /// - Throws: an error if a network cannot be created on this node.
     func endpoints(of task: TaskRecord) async throws -> [ContainerEndpoint]?
+
+    /// Changes where the DNS queries of a running container go.
+    func redirectNames(_ redirection: NameRedirection) async throws
 
     /// Stops new connections to a task that is about to stop.
     func drain(_ taskID: String) async
@@ -25,17 +28,21 @@ public protocol DataPlane: Sendable {
     func removeAll() async
 }
 
-/// A container's address in an overlay network.
+extension DataPlane {
+    public func redirectNames(_ redirection: NameRedirection) async throws {}
+}
+
+/// A container's place in a swarm network.
 public struct ContainerEndpoint: Sendable, Equatable {
     public var networkID: String
     /// The ID of the engine's network.
     public var network: String
-    /// Without the prefix length.
-    public var address: IPv4Address
-    /// The DNS server; nil in the ingress network, which has no names.
+    /// Without the prefix length; nil in a node-local network, where the engine chooses it.
+    public var address: IPv4Address?
+    /// The DNS server; nil in the ingress network and in node-local ones, which have no names.
     public var resolver: IPv4Address?
 
-    public init(networkID: String, network: String, address: IPv4Address, resolver: IPv4Address?) {
+    public init(networkID: String, network: String, address: IPv4Address?, resolver: IPv4Address?) {
         self.networkID = networkID
         self.network = network
         self.address = address

@@ -8,7 +8,7 @@ import SwarmModel
 /// Engine networks that represent overlay networks. The engine connects containers to the data plane's bridge, and manages
 /// nothing else.
 enum EngineNetworks {
-    static let bridgeOption = "com.docker.network.bridge.name"
+    static let bridgeOption = NetworkOption.bridge
 
     /// The engine's network is never internal: `BalancingRules` isolates it, and the engine's resolver must reach the swarm's DNS
     /// server.
@@ -47,9 +47,11 @@ enum EngineNetworks {
             case ipam = "IPAM"
         }
 
-        /// The ID of the overlay network it represents.
+        /// The ID of the swarm network it represents.
         var network: String { labels?[NetworkLabel.network] ?? "" }
         var isGatewayBridge: Bool { network.isEmpty }
+        var isOverlay: Bool { options?[EngineNetworks.bridgeOption] == LinkPlan.bridge(of: network) }
+        var isLocal: Bool { !isGatewayBridge && !isOverlay }
 
         /// Returns true if containers can join it. A different MTU is accepted, because the network may be in use.
         func isFor(_ request: NetworkCreateRequest) -> Bool {
@@ -62,7 +64,7 @@ enum EngineNetworks {
 }
 
 extension EngineClient {
-    /// Lists the engine's networks that represent overlay networks, and the gateway bridge.
+    /// Lists the engine's networks that represent swarm networks, and the gateway bridge.
     func swarmNetworks() async throws -> [EngineNetworks.Summary] {
         var request = Request(.GET, "/networks")
         request.query = [("filters", try Self.filters(["label": [NetworkLabel.network]]))]

@@ -51,20 +51,21 @@ extension NodeNetworks {
 }
 
 extension Worker {
-    /// Returns the overlay networks of this node, sorted by name.
+    /// Returns the swarm networks of this node, sorted by name.
     public func networkResources(verbose: Bool) -> [NetworkResource] {
-        nodeNetworks.networks.values.sorted { $0.name < $1.name }.map { nodeNetworks.resource($0, verbose: verbose) }
+        let overlays = nodeNetworks.networks.values.map { nodeNetworks.resource($0, verbose: verbose) }
+        return (overlays + localSpecs.map { $1.localResource(id: $0, created: nil) }).sorted { $0.name < $1.name }
     }
 
     /// - Parameter name: an ID, a name, or a prefix of an ID, tried in this order.
     /// - Throws: status 404 if there is no match, 400 if there are several.
     public func networkResource(_ name: String, verbose: Bool) throws(APIError) -> NetworkResource {
-        let all = nodeNetworks.networks
-        if let exact = all[name] { return nodeNetworks.inspection(of: exact, verbose: verbose) }
-        let named = all.values.filter { $0.name == name }
-        let found = named.isEmpty && !name.isEmpty ? all.values.filter { $0.id.hasPrefix(name) } : named
-        guard let first = found.first else { throw APIError(404, "network \(name) not found") }
+        let all = networkResources(verbose: false)
+        let matches = [all.filter { $0.id == name }, all.filter { $0.name == name }, all.filter { $0.id.hasPrefix(name) }]
+        guard !name.isEmpty, let found = matches.first(where: { !$0.isEmpty }) else {
+            throw APIError(404, "network \(name) not found")
+        }
         guard found.count == 1 else { throw APIError(400, "network \(name) is ambiguous (\(found.count) matches found)") }
-        return nodeNetworks.inspection(of: first, verbose: verbose)
+        return nodeNetworks.networks[found[0].id].map { nodeNetworks.inspection(of: $0, verbose: verbose) } ?? found[0]
     }
 }

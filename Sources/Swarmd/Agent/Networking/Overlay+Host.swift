@@ -84,7 +84,8 @@ extension NetlinkChange {
             return (isRemoved || !link.isUp) && (LinkPlan.isManaged(link.name) || link.name == EncryptionPlan.device)
         case .address(_, let isRemoved), .neighbour(_, let isRemoved), .forwarding(_, let isRemoved): return isRemoved
         case .ruleset(let change):
-            return !transactions.consume(change.process) && change.tables.contains("\(BalancingRules.none.name)")
+            return !transactions.consume(change.process)
+                && ["\(BalancingRules.none.name)", "filter"].contains(where: change.tables.contains)
         case .missed:
             transactions.reset()
             return true

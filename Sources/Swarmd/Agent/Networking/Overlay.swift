@@ -12,10 +12,13 @@ protocol NetworkLayer: Sendable {
     func removeAll() async
     /// Does background work until cancelled.
     func run() async
+    /// Reacts to a network that the engine has just created.
+    func engineNetworksChanged() async
 }
 
 extension NetworkLayer {
     func run() async {}
+    func engineNetworksChanged() async {}
 }
 
 /// Implements overlay networks on this node, layer by layer, and creates a matching network in the engine for each network that a
@@ -49,6 +52,8 @@ public actor Overlay: DataPlane {
     private var prepared: String?
     /// Engine networks being created, by the overlay network's ID.
     private var creations: [String: Task<String, any Error>] = [:]
+    /// The last known IDs of engine networks, by the overlay network's ID.
+    private var engineIDs: [String: String] = [:]
     private var removal: Task<Void, Never>?
     /// Signals each pass over the layers. It ends with `run`.
     private let passes = Broadcast<Void>(buffering: .bufferingNewest(1))
@@ -118,6 +123,7 @@ public actor Overlay: DataPlane {
         guard networks != self.networks else { return }
         if !self.networks.networks.keys.allSatisfy({ networks.networks[$0] != nil }) { mayHaveOrphans = true }
         self.networks = networks
+        engineIDs = engineIDs.filter { networks.networks[$0.key] != nil }
         draining.formIntersection(networks.endpoints.keys.map(\.member))
         wake.yield()
     }
@@ -177,7 +183,7 @@ public actor Overlay: DataPlane {
         let removal = Task {
             do {
                 for summary in try await engine.swarmNetworks()
-                where !summary.isGatewayBridge && networks.networks[summary.network] == nil {
+                where summary.isOverlay && networks.networks[summary.network] == nil {
                     try await engine.removeNetwork(summary.id)
                 }
             } catch {
@@ -199,7 +205,7 @@ public actor Overlay: DataPlane {
 
     public func endpoints(of task: TaskRecord) async throws -> [ContainerEndpoint]? {
         var endpoints: [ContainerEndpoint] = []
-        for attachment in task.networks {
+        for attachment in task.networks where attachment.localSpec == nil {
             guard var network = networks.networks[attachment.networkID] else { return nil }
             while ready[network.id] != network.address {
                 if network.isEncrypted, let encryptionFailure, encryptionFailure.failsTasks {
@@ -223,14 +229,18 @@ public actor Overlay: DataPlane {
         return endpoints
     }
 
+    public func redirectNames(_ redirection: NameRedirection) async throws { try await redirection.apply() }
+
     /// Returns the ID of the engine's network for an overlay network, and creates it if needed.
     private func engineNetwork(_ network: NetworkAssignment, own: IPv4Address) async throws -> String {
         if let creation = creations[network.id] { return try await creation.value }
-        let creation = Task { [engine, mtu, networks, removal] in
+        let creation = Task { [networks, removal] in
             // Wait for a removal in progress, so that a network about to disappear is not reused.
             await removal?.value
             let request = EngineNetworks.request(network, own: own, bridge: network.bridge, mtu: await mtu(network, networks))
-            return try await engine.network(for: request, of: network.id)
+            let id = try await engine.network(for: request, of: network.id)
+            if engineIDs.updateValue(id, forKey: network.id) != id { for layer in layers { await layer.engineNetworksChanged() } }
+            return id
         }
         creations[network.id] = creation
         defer { creations[network.id] = nil }

@@ -12,6 +12,7 @@ struct TaskContext: Sendable {
     /// Returns the secrets and configs of a task, or nil if some have not arrived yet.
     var data: @Sendable (TaskRecord) async throws -> [TaskData]?
     var networks: any DataPlane
+    var localNetworks: LocalNetworks
     /// The time between the end of new connections to a task and its stop, so that other nodes notice.
     var drainTime: Duration
     /// Reports a new status, and saves it if necessary.

@@ -180,7 +180,8 @@ extension TaskRunner {
         let plain = try ContainerConfiguration(task, on: node)
         guard let data = try await context.data(task) else { return await waitForChange() }
         guard await pull(image) else { return await waitForChange() }
-        guard let endpoints = try await context.networks.endpoints(of: task) else { return await waitForChange() }
+        guard let overlays = try await context.networks.endpoints(of: task) else { return await waitForChange() }
+        let endpoints = try await context.localNetworks.endpoints(of: task, besides: overlays)
         var mounts = try context.files.write(data, for: task, on: node)
         if let hosts = HostsFile(task, plain), let mount = try context.files.write(hosts, for: task),
             !mounts.contains(where: { $0.target == HostsFile.target })

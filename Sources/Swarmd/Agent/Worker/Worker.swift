@@ -47,6 +47,7 @@ public actor Worker {
     let logger: Logger
     let now: @Sendable () -> Timestamp
     let networks: any DataPlane
+    let localNetworks: LocalNetworks
     private let images: ImagePuller
     private let describe: @Sendable () async -> SwarmNode.Description
     private var hasLoaded = false
@@ -84,6 +85,7 @@ public actor Worker {
         self.configuration = configuration
         self.networks = networks
         engine = EngineClient(socket: configuration.engineSocket, group: group)
+        localNetworks = LocalNetworks(engine: engine, logger: logger)
         images = ImagePuller(engine)
         store = TaskStore(path: configuration.stateDirectory, logger: logger)
         files = TaskFiles(path: configuration.runDirectory)
@@ -145,7 +147,7 @@ public actor Worker {
             var updated = assignments.isComplete ? NodeNetworks() : nodeNetworks
             updated.apply(assignments.network)
             // Networks come before the tasks that use them.
-            await networks.update(updated)
+            await networks.update(annotated(updated, for: assignments.tasks))
             nodeNetworks = updated
             networkChanges.send(())
         }
@@ -165,6 +167,32 @@ public actor Worker {
             for entry in entries.values where entry.task.status.state < .running { await entry.runner.dependenciesArrived() }
         }
         if isFirst { removeOrphans() }
+    }
+
+    /// Returns the networks with what only this node knows about its containers.
+    ///
+    /// - Parameter new: tasks that have just arrived.
+    func annotated(_ networks: NodeNetworks, for new: [TaskRecord] = []) -> NodeNetworks {
+        var networks = networks
+        for task in new + entries.values.lazy.map(\.task).filter(\.hasLocalNetworks) where task.hasLocalNetworks {
+            for place in task.networks { networks.endpoints[NodeNetworks.Key(place.networkID, task.id)]?.hasLocalNetworks = true }
+        }
+        for (id, attachment) in attachments {
+            let key = NodeNetworks.Key(attachment.networkID ?? "", id)
+            networks.endpoints[key]?.containerID = attachment.containerID
+            networks.endpoints[key]?.hasLocalNetworks = attachment.hasLocalNetworks
+        }
+        return networks
+    }
+
+    /// The node-local networks of this node's tasks and containers, by ID.
+    var localSpecs: [String: NetworkSpec] {
+        let tasks = entries.values.map(\.task) + attachments.values.map(\.task)
+        return tasks.flatMap(\.networks).reduce(into: [:]) { $0[$1.networkID] = $1.localSpec }
+    }
+
+    func removeUnusedLocalNetworks() {
+        Task { await localNetworks.removeAll { await Set(self.localSpecs.keys) } }
     }
 
     private func assign(_ task: TaskRecord) async {
@@ -198,7 +226,7 @@ public actor Worker {
     }
 
     private func discard(_ taskID: String) {
-        entries[taskID] = nil
+        if entries.removeValue(forKey: taskID)?.task.hasLocalNetworks == true { removeUnusedLocalNetworks() }
         unreported.remove(taskID)
         store.remove(taskID)
     }
@@ -206,7 +234,8 @@ public actor Worker {
     private func taskContext() -> TaskContext {
         TaskContext(
             engine: engine, images: images, files: files, node: { [weak self] in await self?.facts() ?? Self.unknown },
-            data: { [weak self] task in try await self?.data(of: task) }, networks: networks, drainTime: configuration.drainTime,
+            data: { [weak self] task in try await self?.data(of: task) }, networks: networks, localNetworks: localNetworks,
+            drainTime: configuration.drainTime,
             report: { [weak self] id, status in await self?.record(id, status) }, now: now, retryDelay: configuration.retryDelay,
             logger: logger)
     }
@@ -315,6 +344,7 @@ extension Worker {
                         metadata: ["container": "\(container.id)"])
                     try await engine.remove(container.id)
                 }
+                removeUnusedLocalNetworks()
             } catch {
                 // Retried when the engine is available again.
                 logger.debug("cannot remove all orphaned containers yet", metadata: ["error": "\(error)"])

@@ -16,9 +16,11 @@ enum Route: Equatable {
     case networks(NetworkCall)
     /// The engine, after the swarm has allocated addresses in overlay networks.
     case createContainer
-    /// The engine, which does not know which containers are tasks.
-    case listTaskContainers
-    /// The engine, without the mounts that swarmd has added to a task.
+    /// The engine, if the container's addresses are free.
+    case startContainer(String)
+    /// The engine, which does not know which containers are tasks, nor the swarm's IDs of networks.
+    case listContainers
+    /// The engine, with the swarm's IDs of networks, and without the mounts that swarmd has added to a task.
     case inspectContainer
 
     /// Calls of `/networks`.
@@ -74,10 +76,9 @@ enum Route: Equatable {
         {
             self = .predefinedNetwork(target.path[1])
         }
-        if method == "GET", target.path == ["containers", "json"], let filters = try? Filters(target.value("filters")),
-            !filters[TaskContainers.filter].isEmpty
-        {
-            self = .listTaskContainers
+        // The engine rejects malformed filters itself.
+        if method == "GET", target.path == ["containers", "json"], (try? Filters(target.value("filters"))) != nil {
+            self = .listContainers
         }
         // The engine supports HEAD only for `/_ping`.
         if method == "HEAD", self != .ping { self = .engine }
@@ -107,6 +108,7 @@ enum Route: Equatable {
         case ("DELETE", "networks", 1): return .networks(.remove(rest[0]))
         case ("GET", "containers", 2): return rest[1] == "json" ? .inspectContainer : nil
         case ("POST", "containers", 1): return rest[0] == "create" ? .createContainer : nil
+        case ("POST", "containers", 2): return ["start", "restart"].contains(rest[1]) ? .startContainer(rest[0]) : nil
         case ("POST", "networks", 1):
             return rest[0] == "create" ? .networks(.create) : rest[0] == "prune" ? .networks(.prune) : nil
         case ("POST", "networks", 2):

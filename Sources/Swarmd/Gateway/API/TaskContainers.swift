@@ -3,14 +3,15 @@ import DockerAPIServer
 import FoundationEssentials
 import NIOCore
 
-/// Answers requests about the containers of tasks. To the engine, they are ordinary ones.
+/// Answers requests about containers. To the engine, those of tasks are ordinary ones, and swarm networks have other IDs.
 enum TaskContainers {
-    static let filter = "is-task"
+    private static let filter = "is-task"
     private static let label = "com.docker.swarm.task.id"
 
     /// Answers `GET /containers/{id}/json`. The files of secrets and configs are not among a task's mounts, as tools back those up.
-    static func inspect(_ target: String, _ engine: Engine) async throws -> Response {
-        let response = try await engine.get(target, within: .minutes(5))
+    static func inspect(_ target: String, _ engine: Engine, _ ids: NetworkIDs) async throws -> Response {
+        var response = try await engine.get(target, within: .minutes(5))
+        response.body = await ids.translated(containers: response.body)
         guard response.status == 200, var container = try? JSONParser.parse(response.body.readableBytesView),
             let task = container["Config"]?["Labels"]?[label]?.string
         else { return .json(response.body, status: response.status) }
@@ -26,27 +27,34 @@ enum TaskContainers {
         return .json(container, insteadOf: response.body)
     }
 
-    /// Answers `GET /containers/json` with the filter `is-task`.
-    static func list(_ target: RequestTarget, _ engine: Engine) async throws -> Response {
+    /// Returns true if a request for the list has the filter `is-task`, which the engine cannot answer.
+    static func filtersTasks(_ target: RequestTarget) -> Bool {
+        (try? Filters(target.value("filters")))?[filter].isEmpty == false
+    }
+
+    /// Answers `GET /containers/json`.
+    static func list(_ target: RequestTarget, _ engine: Engine, _ ids: NetworkIDs) async throws -> Response {
         var filters = try Filters(target.value("filters"))
+        if !filters["network"].isEmpty {
+            for id in await ids.localIDs(for: filters["network"]) { filters.insert(id, for: "network") }
+        }
         let wanted = filters.remove(filter)
         let areTasks = !wanted.isDisjoint(with: ["1", "true"])
-        guard areTasks != !wanted.isDisjoint(with: ["0", "false"]) else {
+        guard wanted.isEmpty || areTasks != !wanted.isDisjoint(with: ["0", "false"]) else {
             throw APIError(400, "invalid filter '\(filter)=[\(wanted.sorted().joined(separator: " "))]'")
         }
-        var query = target.query
-        query["filters"] = [try filters.text]
+        var target = target
+        if !wanted.isEmpty || !filters["network"].isEmpty { target.query["filters"] = [try filters.text] }
         // The limit counts only containers that match, and includes stopped ones.
         let limit = Int(target.value("limit")) ?? 0
-        if limit > 0 {
-            query["limit"] = nil
-            query["all"] = ["1"]
+        if limit > 0, !wanted.isEmpty {
+            target.query["limit"] = nil
+            target.query["all"] = ["1"]
         }
-        let path = (target.version.map { "/v\($0)" } ?? "") + "/containers/json"
-        let fields = query.sorted { $0.key < $1.key }.flatMap { name, values in values.map { (name: name, value: $0) } }
-        let response = try await engine.get(path, query: fields)
-        guard response.status == 200 else { return .json(response.body, status: response.status) }
-        let matching = try JSONParser.parse(response.body.readableBytesView).elements.filter { container in
+        let response = try await engine.get(target.text, within: .minutes(5))
+        let body = await ids.translated(containers: response.body)
+        guard response.status == 200, !wanted.isEmpty else { return .json(body, status: response.status) }
+        let matching = try JSONParser.parse(body.readableBytesView).elements.filter { container in
             (container["Labels"]?[label] != nil) == areTasks
         }
         return .json(.array(limit > 0 ? Array(matching.prefix(limit)) : matching))

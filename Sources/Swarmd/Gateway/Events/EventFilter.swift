@@ -28,6 +28,25 @@ struct EventFilter {
         }
     }
 
+    /// True if the gateway has to filter the engine's events, because the engine has other IDs for swarm networks.
+    var namesNetworks: Bool { !filters["network"].isEmpty }
+
+    /// Returns the request for the engine; nil if it stays as it is.
+    func engineTarget(_ target: RequestTarget) throws -> String? {
+        guard namesNetworks else { return nil }
+        var (target, filters) = (target, filters)
+        _ = filters.remove("network")
+        target.query["filters"] = [try filters.text]
+        return target.text
+    }
+
+    /// Applies the filter that `engineTarget` has removed.
+    func includes(engineEvent event: JSONValue) -> Bool {
+        [event["Actor"]?["ID"], event["Actor"]?["Attributes"]?["name"]].contains {
+            filters.matchesPrefix("network", of: $0?.string ?? "")
+        }
+    }
+
     private static let kinds = [
         "container", "daemon", "image", "network", "node", "plugin", "service", "secret", "config", "volume",
     ]

@@ -10,6 +10,7 @@ struct EventStream {
     let request: RequestHead
     let filter: EventFilter
     let events: AsyncStream<SwarmEvent>
+    let networkIDs: NetworkIDs
 
     private enum Step { case engineEnded, broken, swarmEnded, clientEnded }
 
@@ -66,7 +67,8 @@ struct EventStream {
                     let lines = pending.readSlice(length: end + 1 - pending.readerIndex)
                 else { continue }
                 pending.discardReadBytes()
-                try await client.write(Self.framed(lines, isChunked))
+                let shown = await translated(lines)
+                if shown.readableBytes > 0 { try await client.write(Self.framed(shown, isChunked)) }
             }
             if pending.readableBytes > 0 { try await client.write(Self.framed(pending, isChunked)) }
             return .engineEnded
@@ -74,6 +76,21 @@ struct EventStream {
             return .broken
         }
     }
+
+    /// Returns the engine's events with the swarm's IDs of networks.
+    private func translated(_ lines: ByteBuffer) async -> ByteBuffer {
+        var result = ByteBuffer()
+        for line in lines.readableBytesView.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).dropLast() {
+            let event = filter.namesNetworks || line.starts(with: Self.networkEvent) ? try? JSONParser.parse(line) : nil
+            let changed = await networkIDs.translated(event: event ?? .null)
+            if let shown = changed ?? event, !filter.includes(engineEvent: shown) { continue }
+            if let changed { result.writeString(changed.text) } else { result.writeBytes(line) }
+            result.writeString("\n")
+        }
+        return result
+    }
+
+    private static let networkEvent = #"{"Type":"network""#.utf8
 
     private func copySwarm(_ isChunked: Bool) async -> Step {
         let encoder = JSONEncoder()

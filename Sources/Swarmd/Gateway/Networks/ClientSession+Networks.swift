@@ -64,6 +64,25 @@ extension ClientSession {
         return try await forward(head, request, with: body, &engine)
     }
 
+    /// Starts or restarts a container, and responds once its swarm networks are complete.
+    ///
+    /// - Returns: True if another request may follow on this connection.
+    func serveStart(
+        of name: String, _ head: ByteBuffer, _ request: RequestHead, _ engine: inout HTTPConnection?
+    ) async throws -> Bool {
+        do {
+            if request.body.isFinished, let container = try await service.backend.checkStart(of: PercentEncoding.encode(name)) {
+                let response = try await service.engine.forward(head, body: nil, within: .hours(24))
+                await service.backend.started(container)
+                return try await reply(
+                    response.status < 400 ? .empty(response.status) : .json(response.body, status: response.status), to: request)
+            }
+        } catch let error as APIError {
+            return try await sendError(error, request)
+        }
+        return try await forward(head, request, .engine, &engine)
+    }
+
     /// Forwards a request after its body was read.
     private func forward(
         _ head: ByteBuffer, _ request: RequestHead, with body: ByteBuffer, _ engine: inout HTTPConnection?
@@ -88,7 +107,7 @@ extension ClientSession {
             let facts = await service.identity.facts()
             try APIVersion.check(target.version, minimum: facts.minimumVersion, maximum: facts.maximumVersion)
             return try await NetworkAPI(
-                backend: service.backend, engine: service.engine, target: target, requestTarget: request.target,
+                backend: service.backend, engine: service.engine, target: target,
                 fields: request.fields, body: body, isManager: isManager, now: service.now()
             ).respond(to: call)
         } catch {

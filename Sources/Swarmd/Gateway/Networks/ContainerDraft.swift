@@ -90,7 +90,9 @@ struct ContainerDraft: Sendable {
         var host = body.object(field: "HostConfig")
         if let attachment = attachments[mode] {
             host[field: "NetworkMode"] = .string(attachment.network)
-            if !setsMAC { body[field: "MacAddress"] = .string("\(MACAddress(overlay: attachment.address))") }
+            if !setsMAC, let address = attachment.address {
+                body[field: "MacAddress"] = .string("\(MACAddress(overlay: address))")
+            }
         }
         let ordered = [attachments[mode]].compactMap { $0 } + attachments.sorted { $0.key < $1.key }.map(\.value)
         if let resolver = ordered.compactMap(\.resolver).first { host[field: "Dns"] = .array([.string("\(resolver)")]) }

@@ -1,6 +1,7 @@
 import DockerAPI
 import DockerAPIServer
 import FoundationEssentials
+import IPAddresses
 import NIOCore
 import SwarmModel
 
@@ -133,8 +134,14 @@ struct ContainerNetworks: Sendable {
             enum CodingKeys: String, CodingKey { case hostname = "Hostname" }
         }
 
+        struct Host: Decodable {
+            var nameservers: [String]?
+            enum CodingKeys: String, CodingKey { case nameservers = "Dns" }
+        }
+
         var id: String
         var name: String
+        var host: Host?
         var state: State?
         var settings: Settings?
         var config: Config?
@@ -144,6 +151,7 @@ struct ContainerNetworks: Sendable {
             case state = "State"
             case settings = "NetworkSettings"
             case config = "Config"
+            case host = "HostConfig"
         }
 
         func isIn(_ network: String) -> Bool { settings?.networks?[network] != nil }
@@ -160,7 +168,7 @@ struct ContainerNetworks: Sendable {
         let endpoint = EndpointDraft(request[field: "EndpointConfig"] ?? .null)
         let draft = try endpoint.draft(
             network: network, container: String(existing.name.drop { $0 == "/" }),
-            hostname: existing.config?.hostname ?? "")
+            hostname: existing.config?.hostname ?? "", nameservers: try await external(existing.host?.nameservers ?? []))
         return try await withAttachments { attachments in
             guard let attachment = try await attach(draft, owner) else { return nil }
             attachments[network] = attachment
@@ -187,6 +195,14 @@ struct ContainerNetworks: Sendable {
         let response = try await engine.post(lookup.prefix + "/networks/\(global.name)/disconnect", body: body)
         if response.status == 200, let existing { await backend.release(container: existing.id, from: global.id) }
         return .json(response.body, status: response.status)
+    }
+
+    /// Returns the DNS servers that are not the swarm's own.
+    private func external(_ nameservers: [String]) async throws -> [String] {
+        guard !nameservers.isEmpty else { return [] }
+        let subnets = try await backend.networks(verbose: false).filter { $0.driver == "overlay" }
+            .flatMap { $0.ipam.config ?? [] }.compactMap { IPv4Block($0.subnet ?? "") }
+        return nameservers.filter { server in !subnets.contains { IPv4Address(server).map($0.contains) == true } }
     }
 
     private static func container(in body: ByteBuffer) -> String? {

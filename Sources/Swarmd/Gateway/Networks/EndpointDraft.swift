@@ -63,10 +63,13 @@ struct EndpointDraft: Sendable {
     /// - Parameter setsMAC: True if the client's API version has a MAC address for each network.
     func value(for attachment: ContainerAttachment, setsMAC: Bool) -> JSONValue {
         var value = value.object
+        // Settings that a client has copied from another container have the swarm's ID, which the engine does not know.
+        value[field: "NetworkID"] = nil
+        guard let address = attachment.address else { return value }
         var addresses = value.object(field: "IPAMConfig")
-        addresses[field: "IPv4Address"] = .string("\(attachment.address)")
+        addresses[field: "IPv4Address"] = .string("\(address)")
         value[field: "IPAMConfig"] = addresses
-        if setsMAC { value[field: "MacAddress"] = .string("\(MACAddress(overlay: attachment.address))") }
+        if setsMAC { value[field: "MacAddress"] = .string("\(MACAddress(overlay: address))") }
         return value
     }
 }

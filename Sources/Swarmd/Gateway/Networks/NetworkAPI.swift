@@ -9,8 +9,6 @@ struct NetworkAPI {
     let backend: any SwarmBackend
     let engine: Engine
     let target: RequestTarget
-    /// The target as it was sent.
-    let requestTarget: String
     let fields: HeaderFields
     let body: ByteBuffer
     let isManager: Bool
@@ -77,7 +75,7 @@ struct NetworkAPI {
     // MARK: - Lists
 
     private func list() async throws -> Response {
-        let response = try await engine.get(requestTarget)
+        let response = try await engine.get(target.text)
         // The engine validates the request.
         guard response.status == 200 else { return .json(response.body, status: response.status) }
         // Without the local counterparts of overlay networks.
@@ -103,17 +101,36 @@ struct NetworkAPI {
 
     private func prune() async throws -> Response? {
         var filters = try Filters(target.value("filters"))
+        try filters.validate(["label", "label!", "until"])
         var deleted: [String] = []
         if isManager {
             let filter = try NetworkPruneFilter(filters, now: now)
             deleted = try await backend.control().pruneNetworks(where: filter.includes)
         }
-        // Keep the local networks that belong to overlay networks, and the gateway bridge.
+        if !filters["label!"].isEmpty {
+            // The engine spares only networks with all these labels, so the user's and ours cannot be combined.
+            deleted += try await pruneLocal(NetworkPruneFilter(filters, now: now))
+            // The request below then matches nothing. It still sends the event.
+            _ = filters.remove("label!")
+            filters.insert(NetworkLabel.network, for: "label")
+        }
+        // Keep the local counterparts of swarm networks, and the gateway bridge.
         filters.insert(NetworkLabel.network, for: "label!")
         let response = try await engine.post(prefix + "/networks/prune", query: [("filters", try filters.text)])
         guard response.status == 200, !deleted.isEmpty else { return .json(response.body, status: response.status) }
         let local = try JSONDecoder().decode([String: [String]?].self, from: Data(response.body.readableBytesView))
         return try .json(["NetworksDeleted": deleted + ((local["NetworksDeleted"] ?? nil) ?? [])])
+    }
+
+    /// Removes the engine's own networks that match and are not in use, and returns their names.
+    private func pruneLocal(_ filter: NetworkPruneFilter) async throws -> [String] {
+        var deleted: [String] = []
+        for network in try await engine.get("/networks").decode([NetworkResource].self)
+        where network.labels?[NetworkLabel.network] == nil && !network.isConfigOnly && filter.includes(network) {
+            // The engine refuses built-in networks, and those in use.
+            if try await engine.delete("/networks/\(network.id)").status == 204 { deleted.append(network.name) }
+        }
+        return deleted
     }
 
     // MARK: - Creation
@@ -137,7 +154,7 @@ struct NetworkAPI {
         let allowsDuplicate = target.version.map { APIVersion($0) < APIVersion("1.44") } ?? false
         if request.checksDuplicate ?? !allowsDuplicate, !["bridge", "host", "none", "default"].contains(name),
             let local = try await lookup.local(name),
-            local.name == name, local.overlayID == nil
+            local.name == name, local.swarmID == nil
         {
             throw APIError(409, "network with name \(name) already exists")
         }

@@ -23,7 +23,7 @@ struct NetworkLookup: Sendable {
         if let global, global.id == name || scope == "swarm" { return global }
         // An exact name takes precedence over an ID prefix.
         guard let local = try? await local(name) else { return global }
-        if let network = local.overlayID {
+        if let network = local.swarmID {
             if let global { return global }
             if scope != "local", let global = try await findInSwarm(network, verbose: verbose) { return global }
             throw APIError(404, "network \(name) not found")
@@ -50,11 +50,14 @@ struct NetworkLookup: Sendable {
         var id: String
         var name: String
         var labels: [String: String]?
+        var options: [String: String]?
 
-        /// For the local counterpart of an overlay network: the overlay network's ID.
-        var overlayID: String? { labels?[NetworkLabel.network].nonEmpty }
+        /// For the local counterpart of a swarm network: the swarm's ID.
+        var swarmID: String? { labels?[NetworkLabel.network].nonEmpty }
+        var isOverlay: Bool { swarmID.map { options?[NetworkOption.bridge] == Network.bridge(of: $0) } ?? false }
 
         enum CodingKeys: String, CodingKey {
+            case options = "Options"
             case id = "Id"
             case name = "Name"
             case labels = "Labels"

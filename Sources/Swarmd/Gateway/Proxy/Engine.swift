@@ -39,16 +39,23 @@ struct Engine: Sendable {
         return try await send(request, within: .seconds(30))
     }
 
+    /// - Throws: `Engine.unreachable` if there is no complete response in time.
+    func delete(_ target: String) async throws -> EngineClient.Response {
+        try await send(EngineClient.Request(.DELETE, target), within: .seconds(30))
+    }
+
     /// Forwards a client's POST request with another body.
     ///
     /// - Parameter head: the client's request head.
     /// - Throws: `Engine.unreachable` if there is no complete response in time.
-    func forward(_ head: ByteBuffer, body: ByteBuffer) async throws -> EngineClient.Response {
+    func forward(_ head: ByteBuffer, body: ByteBuffer?, within timeout: TimeAmount = .minutes(5)) async throws
+        -> EngineClient.Response
+    {
         let head = try RequestHead(head.readableBytesView)
         var request = EngineClient.Request(.POST, head.target)
         request.headers = head.fields.fields.filter { !Self.replacedHeaders.contains($0.name.lowercased()) }
         request.body = body
-        return try await send(request, within: .minutes(5))
+        return try await send(request, within: timeout)
     }
 
     /// The headers that `EngineClient` sets itself, or that concern only the client's connection.

@@ -78,10 +78,29 @@ extension Control {
         guard force || node.state != .ready else {
             throw APIError.remote(.failedPrecondition, "node \(node.id) is not down and can't be removed")
         }
+        try await remove(current)
+    }
+
+    /// Removes a manager that has given up joining before it could describe itself. It would stay as a node without a name.
+    func removeUnlessJoined(_ id: String) async throws {
+        guard let node = try await objects.node(id)?.value, node.role == .manager, node.description == SwarmNode.Description()
+        else { return }
+        if let member = node.manager?.member { try await members.remove(member) }
+        try await retrying {
+            do {
+                if let current = try await objects.node(id) { try await remove(current) }
+                return true
+            } catch let error as APIError where error == .outOfSequence {
+                return false
+            }
+        }
+    }
+
+    private func remove(_ node: Versioned<Node>) async throws {
         var transaction = Transaction()
-        transaction.require(StoreKey.node(node.id), modRevision: current.version)
-        transaction.delete(StoreKey.node(node.id))
-        try transaction.put(RemovedNode(id: node.id, certificateExpiry: node.certificateExpiry))
+        transaction.require(StoreKey.node(node.value.id), modRevision: node.version)
+        transaction.delete(StoreKey.node(node.value.id))
+        try transaction.put(RemovedNode(id: node.value.id, certificateExpiry: node.value.certificateExpiry))
         try await objects.commit(transaction)
     }
 

@@ -1,4 +1,5 @@
 import DockerAPI
+import IPAddresses
 import SwarmModel
 import SwarmSecurity
 import SwarmStore
@@ -10,17 +11,21 @@ public struct Control: Sendable {
     let members: any StoreMembers
     let view: ClusterView
     let now: @Sendable () -> Timestamp
+    let hostNetworks: @Sendable () -> [IPv4Block]
 
     /// - Parameters:
     ///   - members: the store's members.
     ///   - view: the manager's copy of the store. Until it is complete, requests read the store itself.
+    ///   - hostNetworks: returns the networks that this manager's host needs. New subnets avoid them.
     public init(
-        _ objects: ClusterStore, members: any StoreMembers, view: ClusterView, now: @escaping @Sendable () -> Timestamp
+        _ objects: ClusterStore, members: any StoreMembers, view: ClusterView,
+        hostNetworks: @escaping @Sendable () -> [IPv4Block] = { [] }, now: @escaping @Sendable () -> Timestamp
     ) {
         self.objects = objects
         self.members = members
         self.view = view
         self.now = now
+        self.hostNetworks = hostNetworks
     }
 
     /// Returns the newest state of the swarm, without its tasks.

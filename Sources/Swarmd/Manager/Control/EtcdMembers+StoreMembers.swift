@@ -46,10 +46,11 @@ extension EtcdMembers: StoreMembers {
         }
     }
 
-    public func move(_ id: UInt64, to peerURL: String) async throws {
+    public func move(_ id: UInt64, to peerURL: (String?) -> String) async throws {
         do {
-            guard let member = try await members().first(where: { $0.id == id }), member.peerURLs != [peerURL] else { return }
-            try await updatePeerURL(id, to: peerURL)
+            guard let member = try await members().first(where: { $0.id == id }) else { return }
+            let url = peerURL(member.peerURLs.first)
+            if member.peerURLs != [url] { try await updatePeerURL(id, to: url) }
         } catch MembershipError.notFound {
             // Removed meanwhile.
         } catch let error as MembershipError {

@@ -37,7 +37,8 @@ extension Service {
             service.registryAuth = try registryAuth(after: update)
             service.updateStatus = nil
         }
-        if isJob, service.spec.withoutEmptyObjects != self.spec.withoutEmptyObjects {
+        // Also without a change: deploying a stack again runs its migrations again.
+        if isJob {
             service.jobIteration = (jobIteration ?? 0) + 1
             service.lastExecution = now
         }

@@ -10,7 +10,9 @@ public protocol StoreMembers: Sendable {
     func confirm(_ id: UInt64) async throws -> Bool
     func remove(_ id: UInt64) async throws
     /// Changes a member's peer URL. Does nothing if the URL is unchanged.
-    func move(_ id: UInt64, to peerURL: String) async throws
+    ///
+    /// - Parameter peerURL: returns the new URL for the present one.
+    func move(_ id: UInt64, to peerURL: (String?) -> String) async throws
     /// Returns the IDs of the voting members.
     func voters() async throws -> Set<UInt64>
     func transferLeadership(to id: UInt64) async throws

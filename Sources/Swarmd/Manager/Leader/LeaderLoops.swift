@@ -149,7 +149,7 @@ struct LeaderLoops: Sendable {
             let member = view.current?.nodes[id]?.value.manager?.member
         else { return }
         do {
-            try await members.move(member, to: "https://\(endpoint.storePeer)")
+            try await members.move(member, to: endpoint.storePeerURL)
             addresses[id] = endpoint
         } catch {
             logger.notice("cannot update a manager's peer address in etcd", metadata: ["node": "\(id)", "error": "\(error)"])

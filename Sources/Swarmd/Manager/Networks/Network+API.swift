@@ -5,7 +5,8 @@ import SwarmModel
 extension Network {
     /// The network as `GET /networks` returns it.
     var apiObject: NetworkResource {
-        NetworkResource(
+        if isLocal { return spec.localResource(id: id, created: createdAt) }
+        return NetworkResource(
             name: name, id: id, created: createdAt,
             ipam: NetworkResource.IPAM(
                 options: ipamOptions, config: subnets.map { IPAMPool(subnet: $0.block, range: $0.range, gateway: $0.gateway) }),
@@ -23,7 +24,7 @@ extension Network {
     func attached(version: UInt64) -> SwarmNetwork {
         SwarmNetwork(
             id: id, version: ObjectVersion(index: version), createdAt: createdAt, updatedAt: updatedAt, spec: spec,
-            driverState: LogDriver(name: "overlay", options: [NetworkOption.vni: "\(vni)"]),
+            driverState: isLocal ? spec.driver : LogDriver(name: "overlay", options: [NetworkOption.vni: "\(vni)"]),
             ipam: IPAMOptions(
                 driver: LogDriver(name: "default", options: ipamOptions),
                 configs: subnets.map { IPAMConfig(subnet: $0.block, range: $0.range, gateway: $0.gateway) }))

@@ -14,8 +14,10 @@ extension NetworkCreateRequest {
         let driver = driver.nonEmpty ?? "overlay"
         guard driver == "overlay" else {
             if isIngress == true { throw APIError(403, "Ingress network can only be global scope network") }
-            throw .remote(
-                .unimplemented, "swarm networks use the overlay driver; create \(driver) networks on each node")
+            return try localSpec(name: name, driver: driver)
+        }
+        guard configFrom?.network.nonEmpty == nil else {
+            throw .remote(.unimplemented, "overlay networks cannot use --config-from: give them --subnet and --opt themselves")
         }
         if isIngress == true, isAttachable == true { throw .remote(.invalidArgument, "ingress network cannot be attachable") }
         if isIPv6Enabled == true { throw .remote(.unimplemented, "swarm networks do not support IPv6") }
@@ -35,6 +37,28 @@ extension NetworkCreateRequest {
             ipam: IPAMOptions(
                 driver: LogDriver(name: "default", options: ipam?.options.nonEmpty), configs: configs.isEmpty ? nil : configs),
             scope: "swarm")
+    }
+
+    /// Returns the spec of a network that each node creates for itself. Its engine checks the options then.
+    private func localSpec(name: String, driver: String) throws(APIError) -> NetworkSpec {
+        guard NetworkSpec.localDrivers.contains(driver) else {
+            throw .remote(
+                .unimplemented,
+                "services cannot use \(driver) networks: the drivers are overlay, \(NetworkSpec.localDrivers.joined(separator: ", "))"
+            )
+        }
+        let configs = (ipam?.config ?? []).filter { $0 != IPAMPool() }.map {
+            IPAMConfig(subnet: $0.subnet.nonEmpty, range: $0.range.nonEmpty, gateway: $0.gateway.nonEmpty)
+        }
+        var spec = NetworkSpec(
+            name: name, labels: labels.nonEmpty, driver: LogDriver(name: driver, options: options.nonEmpty),
+            isIPv6Enabled: isIPv6Enabled == true ? true : nil, isInternal: isInternal == true ? true : nil,
+            isAttachable: isAttachable == true ? true : nil,
+            ipam: IPAMOptions(
+                driver: LogDriver(name: (ipam?.driver).nonEmpty ?? "default", options: ipam?.options.nonEmpty),
+                configs: configs.isEmpty ? nil : configs), scope: "swarm")
+        if configFrom?.network.nonEmpty != nil { spec.configFrom = configFrom }
+        return spec
     }
 
     private func pools() throws(APIError) -> [IPAMConfig] {

@@ -8,20 +8,31 @@ import SwarmStore
 extension Transaction {
     /// Creates a network, provided that nothing it depends on has changed since it was read.
     ///
-    /// - Parameter allocations: the entry of `StoreKey.networkAllocations`, read before or together with everything else.
+    /// - Parameters:
+    ///   - allocations: the entry of `StoreKey.networkAllocations`, read before or together with everything else.
+    ///   - host: the networks of this manager's host.
     static func creating(
         _ spec: NetworkSpec, id: String, now: Timestamp, allocations: StoreEntry?, cluster: Cluster, networks: [Network],
-        nodes: [Node]
+        nodes: [Node], host: [IPv4Block] = [], version: SwarmVersion = .newest
     ) throws -> Transaction {
         let last = allocations.flatMap { try? ClusterStore.decode($0) as NetworkAllocations }
         let allocator = NetworkAllocator(
-            cluster: cluster, networks: networks, nodes: nodes.compactMap { IPv4Address($0.address) }, last: last?.lastVNI)
-        let network = try allocator.network(spec, id: id, now: now)
+            cluster: cluster, networks: networks,
+            nodes: Set(nodes.flatMap { [$0.address, $0.underlay] }).sorted().compactMap { IPAddress($0) },
+            host: host, last: last?.lastVNI)
+        var network = try allocator.network(spec, id: id, now: now)
+        if version.number < SwarmVersion.localNetworks {
+            guard !network.isLocal else {
+                throw APIError.remote(
+                    .failedPrecondition, "node-local networks are available once all managers run the newest release of swarmd")
+            }
+            network.containerMTU = nil
+        }
         var transaction = Transaction()
         let name = StoreKey.name(network.name, in: "networks")
         transaction.require(absent: name)
         transaction.require(StoreKey.networkAllocations, as: allocations)
-        let isChosen = spec.driver?.options?[NetworkOption.vni] == nil
+        let isChosen = !network.isLocal && spec.driver?.options?[NetworkOption.vni] == nil
         let next = NetworkAllocations(lastVNI: isChosen ? network.vni : last?.lastVNI ?? NetworkAllocator.firstVNI - 1)
         transaction.put(StoreKey.networkAllocations, try JSONEncoder().encode(next))
         transaction.put(name, Data(network.id.utf8))

@@ -31,9 +31,11 @@ struct AttachmentService: WireAttachments.SimpleServiceProtocol {
 
     /// Validates a request for an attachment: the network must exist and be attachable.
     private func request(_ wire: WireAttachRequest, from node: String) async throws -> AttachmentRequest {
+        let state: ClusterState
         let network: Versioned<Network>
         do {
-            network = try await view.latest().state.network(wire.network)
+            state = try await view.latest().state
+            network = try state.network(wire.network)
         } catch let error as APIError where error.status == 404 {
             throw APIError.remote(.notFound, error.message)
         }
@@ -52,7 +54,9 @@ struct AttachmentService: WireAttachments.SimpleServiceProtocol {
             id: Identifier.make(using: &generator), now: now(), container: wire.containerName.isEmpty ? nil : wire.containerName,
             nodeID: node,
             network: network.value.id, aliases: wire.aliases, nameservers: wire.nameservers)
-        return AttachmentRequest(task: task, address: address, revision: network.version)
+        return AttachmentRequest(
+            task: task, address: address, revision: network.version,
+            mayShareAddress: state.version.number >= SwarmVersion.localNetworks)
     }
 
     private func caller(_ context: ServerContext) throws -> (String, LeaderTerm) {

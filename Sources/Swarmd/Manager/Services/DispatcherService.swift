@@ -9,6 +9,7 @@ import SwarmSecurity
 struct DispatcherService: WireDispatcher.SimpleServiceProtocol {
     let leaderTerm: CurrentLeaderTerm
     let view: ClusterView
+    let control: Control
     let authorization: Authorization
     let warnings: NodeWarnings
     let now: @Sendable () -> Timestamp
@@ -116,6 +117,7 @@ struct DispatcherService: WireDispatcher.SimpleServiceProtocol {
     func leave(request: WireLeaveRequest, context: ServerContext) async throws -> WireLeaveResponse {
         let (peer, term) = try caller(context)
         term.sessions.recordLeave(of: peer.nodeID)
+        try await mappingErrors { try await control.removeUnlessJoined(peer.nodeID) }
         return WireLeaveResponse()
     }
 

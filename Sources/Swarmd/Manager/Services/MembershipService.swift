@@ -13,6 +13,9 @@ struct MembershipService: WireMembership.SimpleServiceProtocol {
     let members: any StoreMembers
     let view: ClusterView
     let now: @Sendable () -> Timestamp
+    /// The addresses at which other members can reach this manager's.
+    var storePeers: [HostPort] = []
+    var isBlocked: @Sendable (HostPort) async -> Bool = { _ in false }
 
     func join(request: WireJoinRequest, context: ServerContext) async throws -> WireJoinResponse {
         try await mappingErrors {
@@ -30,6 +33,18 @@ struct MembershipService: WireMembership.SimpleServiceProtocol {
             guard try await !view.latest().state.isReplacingStoreKeys else { throw Self.replacement }
             guard let peer = HostPort(request.peerAddress) else {
                 throw RPCError(code: .invalidArgument, message: "invalid peer address of the new manager")
+            }
+            guard await !isBlocked(peer) else {
+                throw RPCError(
+                    code: .aborted,
+                    message:
+                        "the managers cannot reach this node at \(peer). Open TCP port \(peer.port) in its firewall, and join again"
+                )
+            }
+            // The first manager cannot know which of its ports is open. The second one has tried them.
+            if let own = storePeers.first(where: { $0.port == peer.port }) {
+                let voters = try await members.voters()
+                if voters.count == 1, let only = voters.first { try await members.move(only) { _ in "https://\(own)" } }
             }
             // If a later step fails, the next attempt finds this member by its URL.
             let (id, all) = try await members.add(peerURL: "https://\(peer)", node: node.id)

@@ -187,7 +187,9 @@ extension APIError {
 
 extension ClusterStore {
     /// Writes the first objects of a new swarm: the cluster, its first node and the ingress network.
-    public func initialize(_ cluster: Cluster, with node: Node) async throws {
+    ///
+    /// - Parameter host: the networks of the node's host, which the ingress network avoids.
+    public func initialize(_ cluster: Cluster, with node: Node, host: [IPv4Block] = []) async throws {
         var transaction = Transaction()
         transaction.require(absent: StoreKey.cluster)
         try transaction.put(cluster)
@@ -196,7 +198,7 @@ extension ClusterStore {
         var generator = SystemRandomNumberGenerator()
         let ingress = try Transaction.creating(
             .ingress, id: Identifier.make(using: &generator), now: cluster.createdAt, allocations: nil, cluster: cluster,
-            networks: [], nodes: [node])
+            networks: [], nodes: [node], host: host)
         transaction.conditions += ingress.conditions
         transaction.operations += ingress.operations
         try await commit(transaction)

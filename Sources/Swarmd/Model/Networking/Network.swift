@@ -1,6 +1,6 @@
 import DockerAPI
 
-/// An overlay network, as stored. Its version is the store's revision.
+/// A network of the swarm, as stored. Its version is the store's revision.
 public struct Network: Codable, Sendable, Equatable {
     public var id: String
     public var createdAt: Timestamp
@@ -9,8 +9,10 @@ public struct Network: Codable, Sendable, Equatable {
     public var spec: NetworkSpec
     /// The VXLAN network identifier, 24 bits, which separates the network's packets from others between nodes.
     public var vni: UInt32
-    /// Currently always one.
+    /// One in an overlay network, none in a node-local one.
     public var subnets: [Subnet]
+    /// The MTU in the options, less the tunnel's overhead. Nil in networks of former releases, whose containers have all of it.
+    public var containerMTU: Int?
 
     public struct Subnet: Codable, Sendable, Equatable {
         /// CIDR, for example `10.0.1.0/24`.
@@ -41,17 +43,52 @@ public struct Network: Codable, Sendable, Equatable {
     /// True for the network of the routing mesh.
     public var isIngress: Bool { spec.isIngress ?? false }
 
+    /// True if each node has a network of its own with this spec, such as a macvlan network.
+    public var isLocal: Bool { spec.isLocal }
+
     /// Returns an option of the network driver, or nil if it is not set.
     public func option(_ name: String) -> String? { spec.driver?.options?[name] }
 
     public var isEncrypted: Bool { option("encrypted").map { $0 != "false" } ?? false }
 
-    /// The MTU in bytes if the user set one, or nil to derive it from the underlay network.
-    public var mtu: Int? { option(NetworkOption.mtu).flatMap(Int.init) }
+    /// The MTU of containers in bytes, or nil to derive it from the underlay network.
+    public var mtu: Int? { containerMTU ?? option(NetworkOption.mtu).flatMap(Int.init) }
+
+    /// The name prefix of the bridges of overlay networks.
+    public static let bridgePrefix = "swb-"
+
+    /// Returns the name of an overlay network's bridge. With ten characters of the ID, it fits into the kernel's limit of 15 bytes.
+    public static func bridge(of id: String) -> String { bridgePrefix + id.prefix(10) }
+
+    /// Returns the bytes that the tunnel adds to a packet.
+    public static func overhead(isEncrypted: Bool, overIPv6: Bool) -> Int {
+        let header = overIPv6 ? 40 : 20
+        // Ethernet 14, VXLAN 8, UDP 8. WireGuard carries them over IPv6, and adds 32 and UDP again.
+        return isEncrypted ? 30 + 40 + 40 + header : 30 + header
+    }
 }
 
-/// Options of the overlay driver (`--opt`).
+extension NetworkSpec {
+    /// The drivers of node-local networks.
+    public static let localDrivers = ["bridge", "ipvlan", "macvlan"]
+
+    public var isLocal: Bool { Self.localDrivers.contains(driver?.name ?? "") }
+
+    /// Returns a node-local network as `GET /networks` returns it.
+    public func localResource(id: String, created: Timestamp?) -> NetworkResource {
+        let pools = ipam?.configs?.map { IPAMPool(subnet: $0.subnet, range: $0.range, gateway: $0.gateway) }
+        var resource = NetworkResource(
+            name: name ?? "", id: id, created: created, driver: driver?.name ?? "", isIPv6Enabled: isIPv6Enabled ?? false,
+            ipam: NetworkResource.IPAM(driver: ipam?.driver?.name ?? "default", options: ipam?.driver?.options, config: pools),
+            isInternal: isInternal ?? false, isAttachable: isAttachable ?? false, options: driver?.options, labels: labels)
+        resource.configFrom = configFrom?.network ?? ""
+        return resource
+    }
+}
+
+/// Options of network drivers (`--opt`).
 public enum NetworkOption {
+    public static let bridge = "com.docker.network.bridge.name"
     public static let mtu = "com.docker.network.driver.mtu"
     public static let vni = "com.docker.network.driver.overlay.vxlanid_list"
 }

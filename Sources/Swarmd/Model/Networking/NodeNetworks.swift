@@ -43,7 +43,7 @@ public struct NetworkAssignment: Codable, Sendable, Equatable {
     public var gateway: String
     /// This node's own address in the network, CIDR.
     public var address: String
-    /// The MTU in bytes if the user set one, or nil to derive it from the underlay network.
+    /// The MTU of containers in bytes, or nil to derive it from the underlay network.
     public var mtu: Int?
     /// Isolates containers from external networks.
     public var isInternal: Bool
@@ -146,6 +146,16 @@ public struct EndpointAssignment: Codable, Sendable, Equatable {
     /// True if the endpoint can receive traffic: the task is running and healthy, is not about to stop, and its node is
     /// available.
     public var isReady: Bool
+    /// The ID of a standalone container, which has a task for each of its networks. Only its own node sets it.
+    public var containerID: String?
+    /// True if the container is also in a network of the engine, which may be its way out. Only its own node sets it.
+    public var hasLocalNetworks: Bool?
+
+    /// The same for all endpoints of a container on this node.
+    public var owner: String { containerID ?? taskID }
+
+    /// True for a standalone container that does not run. Another one may use its address meanwhile.
+    public var isIdle: Bool { serviceID.isEmpty && !isReady }
 
     public init(
         networkID: String, taskID: String, taskName: String, serviceID: String, serviceName: String, aliases: [String] = [],
@@ -171,7 +181,9 @@ public struct EndpointAssignment: Codable, Sendable, Equatable {
     ///   - node: The task's node; nil if it is unknown.
     ///   - isNodeReady: True if managers receive the node's heartbeats.
     public init(_ task: TaskRecord, _ attachment: TaskRecord.Attachment, on node: NodeFacts?, isNodeReady: Bool) {
-        let isReady = task.status.state == .running && task.desiredState <= .complete && isNodeReady
+        // An attachment outlasts its container's runs. Former releases report no process for it.
+        let isStopped = task.isAttachment && task.status.container?.pid == 0
+        let isReady = task.status.state == .running && !isStopped && task.desiredState <= .complete && isNodeReady
         // Aliases of other endpoints do not resolve.
         let hostnames = isReady ? node.map(task.hostnames) ?? [] : []
         self.init(

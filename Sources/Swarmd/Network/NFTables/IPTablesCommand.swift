@@ -1,38 +1,34 @@
+import FoundationEssentials
 import Processes
 
-/// Runs `iptables`, for the few rules that must be part of chains owned by other programs.
+/// Reads and changes the table `filter` of iptables, for the few rules that must be part of chains owned by other programs.
 public struct IPTablesCommand: Sendable {
-    private let program: FilterProgram
+    private let list: FilterProgram
+    private let restore: FilterProgram
 
     /// - Parameter program: The command line, to run `iptables` in a network namespace.
-    public init(_ program: FilterProgram = FilterProgram(["iptables"])) { self.program = program }
+    public init(_ program: FilterProgram = FilterProgram(["iptables"])) {
+        list = program
+        restore = FilterProgram(program.command.dropLast() + ["iptables-restore"], timeLimit: program.timeLimit)
+    }
 
-    /// Creates the chain if necessary, and inserts missing rules at its top, in any order.
-    ///
-    /// - Returns: The rules that were missing.
+    /// Returns the lines of `iptables -S`.
+    public func rules() async throws -> [String] {
+        String(decoding: try await run(list, ["-S"]), as: UTF8.self).split(separator: "\n").map(String.init)
+    }
+
+    /// Applies commands such as `-D FORWARD -j DROP` in one transaction.
+    public func apply(_ commands: [String]) async throws {
+        guard !commands.isEmpty else { return }
+        try await run(restore, ["--noflush"], input: (["*filter"] + commands + ["COMMIT\n"]).joined(separator: "\n"))
+    }
+
     @discardableResult
-    public func ensure(_ rules: [[String]], in chain: String) async throws -> [[String]] {
-        var missing: [[String]] = []
-        for rule in rules where try await !run(["-C", chain] + rule) { missing.append(rule) }
-        guard !missing.isEmpty else { return [] }
-        // This fails if the chain exists. Other errors show in the next step.
-        _ = try await run(["-N", chain])
-        for rule in missing { try await require(["-I", chain, "1"] + rule) }
-        return missing
+    private func run(_ program: FilterProgram, _ options: [String], input: String = "") async throws -> Data {
+        // Without waiting for the lock, `iptables` fails if another program is changing rules.
+        let arguments = ["-w", "3"] + options
+        let outcome = try await program.run(arguments, input: input)
+        guard outcome.succeeded else { throw program.error(arguments, outcome.errorText.trimmed) }
+        return outcome.standardOutput
     }
-
-    /// Removes the rules from the chain, if present, and keeps the chain.
-    public func remove(_ rules: [[String]], from chain: String) async throws {
-        for rule in rules where try await run(["-C", chain] + rule) { try await require(["-D", chain] + rule) }
-    }
-
-    private func require(_ arguments: [String]) async throws {
-        let outcome = try await program.run(wait + arguments)
-        guard outcome.succeeded else { throw program.error(wait + arguments, outcome.errorText.trimmed) }
-    }
-
-    private func run(_ arguments: [String]) async throws -> Bool { try await program.run(wait + arguments).succeeded }
-
-    /// Waits for the lock, in seconds. Without this option, `iptables` fails if another program is changing rules.
-    private let wait = ["-w", "3"]
 }

@@ -8,7 +8,7 @@ import SwarmModel
 /// methods make new ones, which the caller has to save.
 ///
 /// An address is released when its task ends, when its service leaves the network, and when a node's last task in the network has
-/// ended.
+/// ended. Standalone containers can share an address, because only one of them has to run at a time.
 struct AddressAllocator {
     private struct Entry {
         var network: Network
@@ -18,15 +18,19 @@ struct AddressAllocator {
         var peers: [String: IPv4Address] = [:]
         /// Tasks with an address, by node.
         var members: [String: Set<String>] = [:]
+        /// The tasks of standalone containers, by address.
+        var containers: [IPv4Address: Set<String>] = [:]
     }
 
     struct Failure: Error, Equatable {
         var reason: String
     }
 
-    func contains(network: String) -> Bool { networks[network] != nil }
+    func contains(network: String) -> Bool { networks[network] != nil || localNetworks[network] != nil }
 
     private var networks: [String: Entry] = [:]
+    /// Networks in which each node's engine chooses the addresses.
+    private var localNetworks: [String: NetworkSpec] = [:]
     /// Addresses by task and network.
     private var tasks: [String: [String: IPv4Address]] = [:]
     private var services: [String: [String: IPv4Address]] = [:]
@@ -44,6 +48,10 @@ struct AddressAllocator {
 
     mutating func put(_ network: Network) {
         if network.isIngress { ingress = network.id }
+        if network.isLocal {
+            (localNetworks[network.id], hasReleased) = (network.spec, true)
+            return
+        }
         if networks[network.id] != nil {
             networks[network.id]?.network = network
             return
@@ -57,6 +65,7 @@ struct AddressAllocator {
 
     mutating func removeNetwork(_ id: String) {
         if ingress == id { ingress = nil }
+        localNetworks[id] = nil
         guard let entry = networks.removeValue(forKey: id) else { return }
         for node in entry.peers.keys.sorted() { removals.append(.removePeer(network: id, node: node)) }
     }
@@ -94,7 +103,7 @@ struct AddressAllocator {
             let id = attachment.networkID
             if tasks[task.id]?[id] == nil {
                 guard let text = attachment.addresses.first, let address = IPv4Address(cidr: text),
-                    networks[id]?.pool.reserve(address) == true
+                    networks[id]?.pool.reserve(address) == true || task.isAttachment && networks[id]?.containers[address] != nil
                 else { continue }
                 tasks[task.id, default: [:]][id] = address
                 if networks[id]?.newest.map({ $0 < task.createdAt }) ?? true {
@@ -102,13 +111,20 @@ struct AddressAllocator {
                     networks[id]?.pool.resume(after: address)
                 }
             }
+            if task.isAttachment, let address = tasks[task.id]?[id] {
+                networks[id]?.containers[address, default: []].insert(task.id)
+            }
             if let node = task.nodeID { networks[id]?.members[node, default: []].insert(task.id) }
         }
     }
 
     mutating func removeTask(_ id: String, on node: String?) {
         for (network, address) in tasks.removeValue(forKey: id) ?? [:] {
-            release(address, in: network)
+            networks[network]?.containers[address]?.remove(id)
+            if networks[network]?.containers[address]?.isEmpty ?? true {
+                networks[network]?.containers[address] = nil
+                release(address, in: network)
+            }
             guard let node else { continue }
             networks[network]?.members[node]?.remove(id)
             vacated.insert([network, node])
@@ -144,13 +160,15 @@ struct AddressAllocator {
     }
 
     /// Reserves a requested address.
-    private mutating func reserve(_ address: IPv4Address, in id: String) throws(Failure) -> (IPv4Address, text: String) {
+    private mutating func reserve(_ address: IPv4Address, in id: String, sharing: Bool) throws(Failure) -> (
+        IPv4Address, text: String
+    ) {
         guard let entry = networks[id] else { throw Failure(reason: "network \(id) not found") }
         let (name, block) = (entry.network.name, entry.pool.block)
         guard block.hosts.contains(address.number) else {
             throw Failure(reason: "invalid address \(address): not a host address in subnet \(block) of network \(name)")
         }
-        guard networks[id]?.pool.reserve(address) == true else {
+        guard sharing && entry.containers[address] != nil || networks[id]?.pool.reserve(address) == true else {
             throw Failure(reason: "Address already in use: \(address) in network \(name)")
         }
         return (address, block.text(of: address))
@@ -165,7 +183,7 @@ struct AddressAllocator {
         let old = service
         var addresses: [SwarmService.VirtualIP] = []
         service.allocationError = nil
-        for network in wanted {
+        for network in wanted where localNetworks[network] == nil {
             // The endpoint may be older than the last update, so existing allocations are looked up here.
             if let present = services[service.id]?[network], let block = networks[network]?.pool.block {
                 addresses.append(SwarmService.VirtualIP(networkID: network, address: block.text(of: present)))
@@ -194,19 +212,26 @@ struct AddressAllocator {
 
     /// Allocates an address in each of the task's networks, and one for its node where it has none.
     ///
-    /// - Parameter requested: Addresses to use, by network; any address in the others.
+    /// - Parameters:
+    ///   - requested: Addresses to use, by network; any address in the others.
+    ///   - sharing: Accepts requested addresses that standalone containers have.
     /// - Throws: If a network is full or a requested address is not available. Then nothing stays allocated.
     mutating func attach(
-        _ task: TaskRecord, requested: [String: IPv4Address] = [:]
+        _ task: TaskRecord, requested: [String: IPv4Address] = [:], sharing: Bool = false
     ) throws(Failure) -> (TaskRecord, [NetworkPeer]) {
         var (task, peers) = (task, [NetworkPeer]())
         var allocated: [(network: String, address: IPv4Address)] = []
         do throws(Failure) {
             for id in task.spec.networkIDs + ingress(for: task.endpoint)
             where !task.networks.contains(where: { $0.networkID == id }) {
-                let (address, text) = if let wanted = requested[id] { try reserve(wanted, in: id) } else { try allocate(in: id) }
-                allocated.append((id, address))
                 let aliases = task.spec.networks?.first { $0.target == id }?.aliases ?? []
+                if let spec = localNetworks[id] {
+                    task.networks.append(TaskRecord.Attachment(networkID: id, addresses: [], aliases: aliases, localSpec: spec))
+                    continue
+                }
+                let (address, text) =
+                    if let wanted = requested[id] { try reserve(wanted, in: id, sharing: sharing) } else { try allocate(in: id) }
+                allocated.append((id, address))
                 task.networks.append(TaskRecord.Attachment(networkID: id, addresses: [text], aliases: aliases))
             }
             for attachment in task.networks {
@@ -214,7 +239,7 @@ struct AddressAllocator {
             }
         } catch {
             // Skip `release`: it would announce these addresses as newly available.
-            for (id, address) in allocated { networks[id]?.pool.release(address) }
+            for (id, address) in allocated where networks[id]?.containers[address] == nil { networks[id]?.pool.release(address) }
             for peer in peers {
                 guard let address = networks[peer.networkID]?.peers.removeValue(forKey: peer.nodeID) else { continue }
                 networks[peer.networkID]?.pool.release(address)

@@ -12,14 +12,17 @@ public struct NetworkAllocator {
     private let cluster: Cluster
     private let networks: [Network]
     /// Addresses of nodes. A subnet that contained one would cut the node off.
-    private let nodes: [IPv4Address]
+    private let nodes: [IPAddress]
+    /// The networks and single addresses that the manager's host has routes to or depends on. A subnet hides them from the node.
+    private let host: [IPv4Block]
     /// The VNI allocated last. VNIs are reused as late as possible, because nodes may not have removed the former network yet.
     private let last: UInt32?
 
-    public init(cluster: Cluster, networks: [Network], nodes: [IPv4Address], last: UInt32?) {
+    public init(cluster: Cluster, networks: [Network], nodes: [IPAddress], host: [IPv4Block] = [], last: UInt32?) {
         self.cluster = cluster
         self.networks = networks
         self.nodes = nodes
+        self.host = host
         self.last = last
     }
 
@@ -28,7 +31,25 @@ public struct NetworkAllocator {
         if spec.isIngress == true, let existing = networks.first(where: \.isIngress) {
             throw .remote(.alreadyExists, "ingress network (\(existing.id)) is already present")
         }
-        return Network(id: id, now: now, spec: spec, vni: try vni(spec), subnets: [try subnet(spec)])
+        if spec.isLocal { return Network(id: id, now: now, spec: spec, vni: 0, subnets: []) }
+        var network = Network(id: id, now: now, spec: spec, vni: try vni(spec), subnets: [try subnet(spec)])
+        let overhead = Network.overhead(isEncrypted: network.isEncrypted, overIPv6: nodes.contains { !$0.isIPv4 })
+        network.containerMTU = network.mtu.map { max($0 - overhead, 68) }
+        return network
+    }
+
+    private var nodeAddresses: [IPv4Address] { nodes.compactMap { IPv4Address("\($0)") } }
+
+    /// Returns a free subnet outside the host's networks. If they cover the pools, as a route to 10.0.0.0/8 does, the largest ones give way.
+    private func freeSubnet() -> IPv4Block? {
+        let pools = cluster.defaultAddressPool.compactMap { IPv4Block($0) }
+        let taken =
+            networks.flatMap(\.subnets).compactMap { IPv4Block($0.block) }
+            + nodeAddresses.map { IPv4Block(containing: $0, length: 32) }
+        return Set(host.map(\.length) + [32]).sorted().lazy.compactMap { length in
+            SubnetAllocator.next(
+                from: pools, length: Int(cluster.subnetSize), avoiding: taken + host.filter { $0.length >= length })
+        }.first
     }
 
     private func vni(_ spec: NetworkSpec) throws(APIError) -> UInt32 {
@@ -66,17 +87,19 @@ public struct NetworkAllocator {
                     )
                 }
             }
-            if let node = nodes.first(where: wanted.contains) {
+            if let node = nodeAddresses.first(where: wanted.contains) {
                 throw APIError(
                     403, "Pool overlaps with other one on this address space: \(wanted) contains the node address \(node)")
             }
+            if let needed = host.first(where: { $0.length == 32 && wanted.contains($0) }) {
+                throw APIError(
+                    403,
+                    "Pool overlaps with other one on this address space: \(wanted) contains \(IPv4Address(needed.base)), "
+                        + "which the nodes need as a gateway, DNS server or route. Choose another subnet")
+            }
             block = wanted
         } else {
-            let taken = networks.flatMap(\.subnets).compactMap { IPv4Block($0.block) }
-            let free = SubnetAllocator.next(
-                from: cluster.defaultAddressPool.compactMap { IPv4Block($0) }, length: Int(cluster.subnetSize),
-                avoiding: taken + nodes.map { IPv4Block(containing: $0, length: 32) })
-            guard let free else {
+            guard let free = freeSubnet() else {
                 throw .remote(
                     .failedPrecondition,
                     "could not find an available, non-overlapping IPv4 address pool among the defaults to assign to the network")

@@ -1317,7 +1317,7 @@ public nonisolated struct WireLogBatch: Sendable {
 
   public var lines: [WireLogLine] = []
 
-  /// set by the leader only: explains missing lines
+  /// explains missing lines; the last batch has it, and no lines
   public var warning: String = String()
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()

@@ -52,7 +52,7 @@ public struct EtcdConfiguration: Sendable {
     public var dataDirectory: String
     /// Created if missing, for its owner only. At most 98 bytes, because the path of the socket may have at most 107.
     public var socketDirectory: String
-    /// `https://host:port`.
+    /// `https://host:port`, or several with commas between them.
     public var peerListenURL: String
     /// `https://host:port`.
     public var peerAdvertiseURL: String

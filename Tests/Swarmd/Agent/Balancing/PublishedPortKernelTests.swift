@@ -180,11 +180,12 @@ struct PublishedPortKernelTests {
         try await fixture.apply()
         #expect(try fixture.client.ask(BalancingFixture.nodeAddress, 8080).name != nil)
         try await fixture.apply()
-        #expect(try await fixture.node.run("iptables -S DOCKER-USER | grep -c swb-") == "2\n")
+        #expect(
+            try await fixture.node.run("iptables -S FORWARD | tail -n 2") == "-A FORWARD -j DOCKER-USER\n-A FORWARD -j SWARMD\n")
 
         await fixture.balancing.removeAll()
         #expect(try await fixture.node.run("nft list tables | grep -c swarmd || true") == "0\n")
-        #expect(try await fixture.node.run("iptables -S DOCKER-USER | grep -c swb- || true") == "0\n")
+        #expect(try await fixture.node.run("iptables -S | grep -ci -e swb- -e swarmd || true") == "0\n")
         #expect(try fixture.client.ask(BalancingFixture.nodeAddress, 8080) == .refused)
     }
 }

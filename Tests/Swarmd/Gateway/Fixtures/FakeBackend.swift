@@ -179,6 +179,12 @@ actor FakeBackend: SwarmBackend, SwarmControl {
     func release(_ id: String) { calls.append("release \(id)") }
     func release(container: String, from network: String) { calls.append("release \(container) \(network)") }
 
+    func checkStart(of container: String) throws -> String? {
+        if container == "twin" { throw APIError(400, "Address already in use") }
+        return container == "attached" ? "ddd4" : nil
+    }
+    func started(_ container: String) { calls.append("started \(container)") }
+
     func logs(_ selection: LogSelection, deliver: @escaping @Sendable ([LogLine]) async throws -> Void) async throws {
         try note("logs \(selection.source) \(selection.follows) \(selection.output) \(selection.errors) \(selection.tail ?? -1)")
         guard let logLines else { return }

@@ -25,6 +25,7 @@ actor BalancingLayer: NetworkLayer {
     private var returnRulesError: String?
     private var destinations = StaleFlows.Destinations()
     private var engineRulesError: String?
+    private var engineRulesUpdate: Task<Void, Never>?
     /// True until the engine's chains have been checked once.
     private var engineRulesAreUnknown = true
 
@@ -65,12 +66,17 @@ actor BalancingLayer: NetworkLayer {
         await updateReturnRules(input)
         reservations.release(except: ports)
         for network in networks.networks.values { prepare(network) }
-        // A repeated call without a change means that another program may have removed the rules.
-        if table == earlier || engineRulesAreUnknown { await updateEngineRules(networks) }
+        if !networks.networks.isEmpty { await updateEngineRules() }
 
         let stale = StaleFlows(from: destinations, to: next)
         destinations = next
         if !stale.isEmpty { await removeFlows(stale) }
+    }
+
+    /// Puts the rules before those of a new network, without waiting for the kernel's report. iptables-legacy sends none.
+    func engineNetworksChanged() async {
+        engineRulesAreUnknown = true
+        await updateEngineRules()
     }
 
     func removeAll() async {
@@ -81,7 +87,7 @@ actor BalancingLayer: NetworkLayer {
             logger.warning("cannot remove nftables rules", metadata: ["error": "\(error)"])
         }
         do {
-            try await iptables.remove(EngineFilter.rules, from: EngineFilter.chain)
+            try await iptables.apply(EngineFilter(iptables.rules()).removal)
         } catch {
             logger.debug("cannot remove rules from the engine's iptables chains", metadata: ["error": "\(error)"])
         }
@@ -112,14 +118,23 @@ actor BalancingLayer: NetworkLayer {
     }
 
     /// Lets overlay traffic pass the engine's chains. An engine without `iptables` has no chains and drops nothing.
-    private func updateEngineRules(_ networks: NodeNetworks) async {
-        guard !networks.networks.isEmpty else { return }
+    private func updateEngineRules() async {
+        // Two updates at once would both add what is missing.
+        let update = Task { [engineRulesUpdate] in
+            await engineRulesUpdate?.value
+            await repairEngineRules()
+        }
+        engineRulesUpdate = update
+        await update.value
+    }
+
+    private func repairEngineRules() async {
         do {
             let ensure = {
-                try await self.iptables.ensure(EngineFilter.rules, in: EngineFilter.chain)
+                try await self.iptables.apply(EngineFilter(self.iptables.rules()).repair)
                 return true
             }
-            _ = try await engineRulesAreUnknown ? ensure() : transactions.areIntact(EngineFilter.chain, check: ensure)
+            _ = try await engineRulesAreUnknown ? ensure() : transactions.areIntact("iptables", check: ensure)
             engineRulesAreUnknown = false
             engineRulesError = nil
         } catch {

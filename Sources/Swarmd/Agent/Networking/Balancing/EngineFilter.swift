@@ -1,17 +1,74 @@
-import NFTables
-import SwarmModel
-
-/// The rules that let overlay traffic pass the engine's own filter, which an `accept` in another table does not. They go into
-/// `DOCKER-USER`, the chain that Docker reserves for users and evaluates first.
-enum EngineFilter {
-    static let chain = "DOCKER-USER"
-
+/// The rules that let overlay traffic pass the node's iptables, which an `accept` in another table does not.
+///
+/// They come after `DOCKER-USER`, which belongs to the user, and before the engine's own rules.
+struct EngineFilter {
     private static let bridges = "\(LinkPlan.bridgePrefix)+"
+    private static let (forward, input) = ("SWARMD", "SWARMD-INPUT")
+    private static let user = "DOCKER-USER"
+    /// Engines before version 29 move their isolation to the top of `FORWARD` with each new network. Connections between the
+    /// existing networks would stall until the next repair.
+    private static let isolation = "DOCKER-ISOLATION-STAGE-2"
 
     /// Traffic to overlay bridges has passed `BalancingRules`. New connections from them continue in the engine's chains, which
     /// allow them out but not into the engine's other networks.
-    static let rules = [
-        ["-o", bridges, "-j", "ACCEPT"],
-        ["-i", bridges, "-m", "conntrack", "--ctstate", "RELATED,ESTABLISHED", "-j", "ACCEPT"],
+    private static let forwardRules = [
+        "-o \(bridges) -j ACCEPT", "-i \(bridges) -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT",
     ]
+    /// No firewall that was written for Docker knows about `NameLayer`.
+    private static let inputRules = ["udp", "tcp"].map { "-i \(bridges) -p \($0) -m \($0) --dport \(NameLayer.port) -j ACCEPT" }
+
+    /// The existing chains with their rules.
+    private var chains: [String: [String]] = [:]
+
+    /// - Parameter listing: the lines of `iptables -S`.
+    init(_ listing: [String]) {
+        for line in listing {
+            let words = line.split(separator: " ", maxSplits: 2).map(String.init)
+            guard words.count > 1 else { continue }
+            chains[words[1], default: []] += words[0] == "-A" ? words.dropFirst(2) : []
+        }
+    }
+
+    /// The commands that add what is missing, and move what is in the wrong place.
+    var repair: [String] {
+        var commands = removalFromUserChain
+        for (chain, rules) in [(Self.forward, Self.forwardRules), (Self.input, Self.inputRules)] where chains[chain] != rules {
+            commands += [":\(chain) - [0:0]"] + rules.map { "-A \(chain) \($0)" }
+        }
+        if chains["INPUT"]?.contains("-j \(Self.input)") != true { commands.append("-I INPUT 1 -j \(Self.input)") }
+        commands += jump(in: "FORWARD", within: placesInForward)
+        if chains[Self.isolation] != nil { commands += jump(in: Self.isolation, within: 0...0) }
+        return commands
+    }
+
+    /// The commands that remove all rules and chains of swarmd.
+    var removal: [String] {
+        removalFromUserChain
+            + [Self.forward, Self.input].filter { chains[$0] != nil }.flatMap { own in
+                chains.keys.sorted().flatMap { deletions(of: "-j \(own)", in: $0) } + ["-F \(own)", "-X \(own)"]
+            }
+    }
+
+    /// Former releases kept the rules in the user's chain.
+    private var removalFromUserChain: [String] { Self.forwardRules.flatMap { deletions(of: $0, in: Self.user) } }
+
+    private func deletions(of rule: String, in chain: String) -> [String] {
+        (chains[chain] ?? []).filter { $0 == rule }.map { "-D \(chain) \($0)" }
+    }
+
+    private func others(in chain: String) -> [String] { (chains[chain] ?? []).filter { $0 != "-j \(Self.forward)" } }
+
+    /// The numbers of other rules that may precede the jump. Without the user's chain it comes last, because the engine may be about
+    /// to insert that chain.
+    private var placesInForward: ClosedRange<Int> {
+        let rules = others(in: "FORWARD")
+        guard let user = rules.firstIndex(of: "-j \(Self.user)") else { return 0...rules.count }
+        return user + 1...(rules[(user + 1)...].firstIndex { $0.contains("-j DOCKER") } ?? rules.count)
+    }
+
+    private func jump(in chain: String, within places: ClosedRange<Int>) -> [String] {
+        let rule = "-j \(Self.forward)"
+        if let place = chains[chain]?.firstIndex(of: rule), places.contains(place) { return [] }
+        return deletions(of: rule, in: chain) + ["-I \(chain) \(places.upperBound + 1) \(rule)"]
+    }
 }

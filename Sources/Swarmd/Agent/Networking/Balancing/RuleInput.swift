@@ -22,7 +22,7 @@ struct RuleInput: Sendable {
         var subnet: IPv4Block
         /// Sorted by ID.
         var services: [Service]
-        /// Addresses of this node's tasks, ready or not.
+        /// Addresses of this node's tasks, ready or not, whose replies pass this node.
         var local: [IPv4Address]
         /// Addresses of remote tasks that see client addresses.
         var transparent: [IPv4Address]
@@ -53,7 +53,7 @@ struct RuleInput: Sendable {
                 guard let address = Self.address(of: endpoint) else { continue }
                 if endpoint.isReady { ready[endpoint.serviceID, default: []].append(address) }
                 if endpoint.nodeID == nodeID {
-                    local.append(address)
+                    if endpoint.hasLocalNetworks != true { local.append(address) }
                 } else if keeping.contains(endpoint.serviceID) {
                     transparent.append(address)
                 }
@@ -78,8 +78,8 @@ struct RuleInput: Sendable {
             if underlay.isIPv4 { peers.insert(underlay) } else { peers6.insert(underlay) }
         }
         let own = networks.endpoints.values.filter { $0.nodeID == nodeID }
-        let free = Set(own.filter { networks.networks[$0.networkID]?.isInternal == false }.map(\.taskID))
-        connected = Set(own.filter { free.contains($0.taskID) }.compactMap(Self.address))
+        let free = Set(own.filter { networks.networks[$0.networkID]?.isInternal == false }.map(\.owner))
+        connected = Set(own.filter { free.contains($0.owner) }.compactMap(Self.address))
     }
 
     private static func address(of endpoint: EndpointAssignment) -> IPv4Address? {

@@ -72,25 +72,21 @@ extension LinkPlan {
         }
     }
 
-    /// The name prefix of all bridges. With ten characters of the network ID, names fit into the kernel's limit of 15 bytes.
-    public static let bridgePrefix = "swb-"
+    public static let bridgePrefix = Network.bridgePrefix
     /// The name prefix of all tunnels.
     public static let tunnelPrefix = "swv-"
 
-    public static func bridge(of network: String) -> String { bridgePrefix + network.prefix(10) }
+    public static func bridge(of network: String) -> String { Network.bridge(of: network) }
 
     public static func tunnel(of network: String) -> String { tunnelPrefix + network.prefix(10) }
 
     /// Returns true if swarmd manages a link of this name.
     public static func isManaged(_ name: String) -> Bool { name.hasPrefix(bridgePrefix) || name.hasPrefix(tunnelPrefix) }
 
-    /// Returns the MTU of a network: the one its options set, or what the tunnel leaves of the underlay's.
+    /// Returns the MTU of a network: the assigned one, or what the tunnel leaves of the underlay's.
     public static func mtu(of network: NetworkAssignment, underlay: IPAddress?, underlayMTU: Int) -> Int {
         if let mtu = network.mtu { return mtu }
-        let isIPv6 = network.isEncrypted || underlay?.isIPv4 == false
-        let room = network.isEncrypted ? underlayMTU - EncryptionPlan.overhead(underlay: underlay) : underlayMTU
-        // Ethernet 14, VXLAN 8, UDP 8, IPv4 20 or IPv6 40.
-        return max(room - (isIPv6 ? 70 : 50), 68)
+        return max(underlayMTU - Network.overhead(isEncrypted: network.isEncrypted, overIPv6: underlay?.isIPv4 == false), 68)
     }
 }
 
@@ -129,6 +125,7 @@ extension LinkPlan.Overlay {
         }
 
         // For a moment, two tasks may have the same address. This node's come first, then ready ones, then the later ID.
+        // Standalone containers that do not run come last.
         var owners: [IPv4Address: (node: String, rank: Int, id: String, router: MACAddress?)] = [:]
         func assign(_ address: String, _ node: String, rank: Int, id: String, router: MACAddress? = nil) {
             guard let address = IPv4Address(cidr: address) else { return }
@@ -139,9 +136,8 @@ extension LinkPlan.Overlay {
         for endpoint in endpoints {
             let router = keeping.contains(endpoint.serviceID) ? routers[endpoint.nodeID] : nil
             for address in endpoint.addresses {
-                assign(
-                    address, endpoint.nodeID, rank: endpoint.nodeID == node ? 3 : endpoint.isReady ? 1 : 0, id: endpoint.taskID,
-                    router: router)
+                let rank = endpoint.isIdle ? -1 : endpoint.nodeID == node ? 3 : endpoint.isReady ? 1 : 0
+                assign(address, endpoint.nodeID, rank: rank, id: endpoint.taskID, router: router)
             }
         }
         owners[own] = nil

@@ -41,17 +41,20 @@ public struct NameTable: NameSource {
         }
         var local: [String: [EndpointAssignment]] = [:]
         for endpoint in networks.endpoints.values {
-            if endpoint.nodeID == nodeID { local[endpoint.taskID, default: []].append(endpoint) }
+            if endpoint.nodeID == nodeID { local[endpoint.owner, default: []].append(endpoint) }
             guard let index = indices[endpoint.networkID] else { continue }
             zones[index].add(endpoint, of: numbers[NodeNetworks.Key(endpoint.networkID, endpoint.serviceID)])
         }
         for endpoints in local.values {
-            let isInternal = endpoints.allSatisfy { networks.networks[$0.networkID]?.isInternal ?? false }
-            let servers = (endpoints.first?.nameservers ?? []).compactMap(ResolverFile.server)
+            let isInternal = endpoints.allSatisfy {
+                networks.networks[$0.networkID]?.isInternal == true && $0.hasLocalNetworks != true
+            }
+            let servers = (endpoints.lazy.compactMap(\.nameservers).first ?? []).compactMap(ResolverFile.server)
             let all = endpoints.compactMap { indices[$0.networkID] }.sorted()
             for endpoint in endpoints {
                 guard let own = indices[endpoint.networkID],
-                    let address = endpoint.addresses.first.flatMap(IPv4Address.init(cidr:))
+                    let address = endpoint.addresses.first.flatMap(IPv4Address.init(cidr:)),
+                    clients[address] == nil || !endpoint.isIdle
                 else { continue }
                 clients[address] = Client(
                     zones: [own] + all.filter { $0 != own }, isInternal: isInternal,
@@ -83,22 +86,21 @@ public struct NameTable: NameSource {
 
     private func forward(_ client: Client) -> NameAnswer { .forward(client.isInternal ? [] : client.upstreams ?? upstreams) }
 
-    /// Returns the addresses from the first network that has any, an empty array if the name exists without addresses, or nil.
+    /// Returns the addresses from the first network that has ready ones, an empty array if the name exists without addresses, or nil.
+    ///
+    /// A service without ready tasks keeps its virtual address, unless another service has the same name.
     private func find(_ key: String, _ client: Client) -> [IPv4Address]? {
-        var isKnown = false
-        for index in client.zones {
-            guard let found = zones[index].addresses(of: key) else { continue }
-            if !found.isEmpty { return found }
-            isKnown = true
-        }
-        for index in client.zones {
-            guard let short = key.droppingSuffix(zones[index].key), let found = zones[index].addresses(of: short) else {
-                continue
+        var idle: [IPv4Address]?
+        for isQualified in [false, true] {
+            for index in client.zones {
+                guard let name = isQualified ? key.droppingSuffix(zones[index].key) : key,
+                    let found = zones[index].addresses(of: name)
+                else { continue }
+                if !found.isEmpty { return found }
+                if idle?.isEmpty != false { idle = zones[index].virtualIP(of: name).map { [$0] } ?? [] }
             }
-            if !found.isEmpty { return found }
-            isKnown = true
         }
-        return isKnown ? [] : nil
+        return idle
     }
 
     /// Answers a reverse lookup. Addresses in the client's networks are never forwarded, even if unused.

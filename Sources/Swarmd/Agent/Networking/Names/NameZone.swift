@@ -54,7 +54,7 @@ struct NameZone: Sendable {
 
     /// Adds an endpoint. `service` is nil if its service was deleted.
     mutating func add(_ endpoint: EndpointAssignment, of service: Int32?) {
-        guard let address = endpoint.addresses.first.flatMap(IPv4Address.init(cidr:)) else { return }
+        guard !endpoint.isIdle, let address = endpoint.addresses.first.flatMap(IPv4Address.init(cidr:)) else { return }
         // A standalone container without a name is known by its aliases.
         owners[address] = endpoint.taskName.hasPrefix(".") ? endpoint.aliases.first ?? endpoint.taskName : endpoint.taskName
         let key = endpoint.taskName.nameKey
@@ -107,6 +107,12 @@ struct NameZone: Sendable {
         return indices.isEmpty ? nil : indices.flatMap { services[Int($0)].ready }
     }
 
+    /// Returns the virtual address of the only service with a name, whether it has ready tasks or not.
+    func virtualIP(of key: String) -> IPv4Address? {
+        guard case .service(let index) = names[key] else { return nil }
+        return services[Int(index)].virtualIP
+    }
+
     private static let tasks = "tasks."
 
     private static func indices(of entry: Entry) -> [Int32] {
@@ -125,5 +131,5 @@ struct NameZone: Sendable {
 }
 
 extension NameZone.Service {
-    fileprivate var addresses: [IPv4Address] { virtualIP.map { [$0] } ?? ready }
+    fileprivate var addresses: [IPv4Address] { ready.isEmpty ? [] : virtualIP.map { [$0] } ?? ready }
 }

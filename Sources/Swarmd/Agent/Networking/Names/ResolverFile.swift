@@ -21,6 +21,11 @@ public enum ResolverFile {
         return servers(in: String(decoding: bytes, as: UTF8.self), except: own)
     }
 
+    /// Returns the host's IPv4 servers, without those on the host's loopback interface.
+    public static func remoteServers() -> [IPv4Address] {
+        servers().compactMap { $0.ipAddress.flatMap { IPv4Address($0) } }.filter { $0.number >> 24 != 127 }
+    }
+
     static func servers(in text: String, except own: Set<IPv4Address> = []) -> [SocketAddress] {
         var servers: [SocketAddress] = []
         for line in text.split(whereSeparator: \.isNewline) {

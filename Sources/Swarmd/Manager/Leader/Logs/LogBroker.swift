@@ -15,7 +15,8 @@ final class LogBroker: Sendable {
         var pending: Set<String>
         var started: Set<String> = []
         var publishers: [Int: @Sendable () -> Void] = [:]
-        var missing: [String] = []
+        /// The reason why lines are missing, by node.
+        var missing: [String: String] = [:]
     }
 
     private struct Inner {
@@ -103,6 +104,11 @@ final class LogBroker: Sendable {
         return lines.filter { tasks.contains($0.taskID) }
     }
 
+    /// Records why a node that runs some of a reader's tasks cannot send all their lines.
+    func note(gap reason: String, from node: String, for id: String) {
+        inner.withLock { if $0.readers[id]?.pending.contains(node) == true { $0.readers[id]?.missing[node] = reason } }
+    }
+
     /// - Parameter isComplete: true if the node has sent everything.
     func close(_ id: String, publisher: Int, node: String, isComplete: Bool) {
         let wasThere = inner.withLock { $0.readers[id]?.publishers.removeValue(forKey: publisher) != nil }
@@ -117,7 +123,9 @@ final class LogBroker: Sendable {
 
     private func markMissing(_ node: String, of id: String) {
         inner.withLock { inner in
-            if inner.readers[id]?.pending.remove(node) != nil { inner.readers[id]?.missing.append(node) }
+            if inner.readers[id]?.pending.remove(node) != nil {
+                inner.readers[id]?.missing[node] = "node \(node) is not available"
+            }
         }
     }
 
@@ -134,7 +142,7 @@ final class LogBroker: Sendable {
         }
         guard let reader else { return }
         guard !reader.missing.isEmpty else { return reader.batches.finish() }
-        let reasons = reader.missing.sorted().map { "node \($0) is not available" }.joined(separator: ", ")
+        let reasons = Set(reader.missing.values).sorted().joined(separator: ", ")
         reader.batches.fail(LogsIncomplete(reasons: reasons))
     }
 }

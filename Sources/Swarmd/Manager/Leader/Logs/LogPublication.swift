@@ -42,6 +42,10 @@ struct LogPublication {
                 publication = (batch.subscription, key, batches)
             }
             guard let publication else { continue }
+            guard batch.warning.isEmpty else {
+                broker.note(gap: batch.warning.bounded(to: 1024), from: node, for: publication.id)
+                continue
+            }
             var named = batch
             named.lines = broker.accepted(batch.lines, from: node, for: publication.id)
             for index in named.lines.indices { named.lines[index].nodeID = node }

@@ -10,4 +10,6 @@ struct AttachmentRequest: Sendable {
     var address: IPv4Address?
     /// A revision of the store that contains the network.
     var revision: UInt64
+    /// False while a manager of a former release may lead, which would release the address with its first container.
+    var mayShareAddress = false
 }

@@ -102,7 +102,7 @@ struct LeaderState {
             guard appliedRevision >= request.revision else { return nil }
             throw APIError.remote(.notFound, "network \(network) not found")
         }
-        return try orchestrator.attach(request.task, address: request.address, now: now)
+        return try orchestrator.attach(request.task, address: request.address, sharing: request.mayShareAddress, now: now)
     }
 
     /// Returns a failure instead of an attachment that was rejected, because the store refuses it.

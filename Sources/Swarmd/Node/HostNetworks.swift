@@ -1,0 +1,32 @@
+import Glibc
+import IPAddresses
+import SwarmAgent
+import SwarmModel
+
+/// The IPv4 networks and single addresses that this host needs. An overlay subnet that contained one would hide it from the node.
+enum HostNetworks {
+    /// Returns the destinations and gateways of the host's routes, and its DNS servers.
+    static func current() -> [IPv4Block] {
+        var lines: [String] = []
+        if let file = fopen("/proc/net/route", "re") {
+            defer { fclose(file) }
+            var line = [CChar](repeating: 0, count: 256)
+            while fgets(&line, Int32(line.count), file) != nil {
+                lines.append(String(decoding: line.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self))
+            }
+        }
+        return networks(inRoutes: lines) + ResolverFile.remoteServers().map { IPv4Block(containing: $0, length: 32) }
+    }
+
+    /// Parses the lines of `/proc/net/route` (proc(5)), without default routes and those of overlay networks.
+    static func networks(inRoutes lines: [String]) -> [IPv4Block] {
+        lines.flatMap { line -> [IPv4Block] in
+            let fields = line.split(whereSeparator: \.isWhitespace)
+            // The kernel prints numbers of network byte order as if they were its own.
+            let numbers = [1, 2, 7].compactMap { fields.indices.contains($0) ? UInt32(fields[$0], radix: 16)?.bigEndian : nil }
+            guard numbers.count == 3, !fields[0].hasPrefix(Network.bridgePrefix) else { return [] }
+            let destination = IPv4Block(containing: IPv4Address(numbers[0]), length: numbers[2].nonzeroBitCount)
+            return [destination, IPv4Block(containing: IPv4Address(numbers[1]), length: 32)].filter { $0.base != 0 }
+        }
+    }
+}

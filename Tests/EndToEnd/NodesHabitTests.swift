@@ -1,0 +1,163 @@
+import Foundation
+import TestRequirements
+import Testing
+
+/// The habits of installers, Compose and nightly scripts. The checks share a swarm, and each one reports its own failure.
+@Suite(.needsHosts, .serialized)
+struct NodesHabitTests {
+    private static let sleeper = "--stop-signal KILL busybox sleep 1d"
+
+    @Test(arguments: Orchestrator.underTest)
+    func `common habits work as with Docker`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
+        try await cluster[2].sh("docker pull -q busybox")
+        try await cluster[1].sh(
+            """
+            docker network create -d overlay --attachable --subnet 10.0.90.0/24 --opt com.docker.network.driver.mtu=1450 shared
+            docker service create -d --name web --network name=shared,alias=db whoami
+            """)
+        try await cluster.running(1, of: "web")
+        let checks = [
+            connectsLater, hasOneNetworkID, recreatesWithFixedAddress, sparesLabelledNetworks, runsJobsAgain, sharesAliases,
+            acceptsBuiltInNetworksByID, usesNodeLocalNetworks, reportsMissingLogs,
+        ]
+        for check in checks {
+            do {
+                try await check(cluster)
+            } catch is ExpectationFailedError {
+                // It is recorded already.
+            } catch {
+                Issue.record(error)
+            }
+        }
+    }
+
+    private func connectsLater(_ cluster: Cluster) async throws {
+        let worker = cluster[2]
+        try await worker.sh("docker run -d --name proxy \(Self.sleeper) && docker network connect shared proxy")
+        // The option names the MTU between the nodes.
+        #expect(try await worker.sh("docker exec proxy sh -c 'cat /sys/class/net/eth*/mtu' | sort | head -n 1") == "1400")
+        for step in ["true", "docker restart proxy"] {
+            try await worker.sh(step)
+            try await eventually("a connected container finds services after \(step)", within: .seconds(15)) {
+                try await worker.attempt("docker exec proxy wget -qO- -T 3 http://tasks.web/").succeeded
+            }
+        }
+        try await worker.sh("docker rm -f proxy")
+    }
+
+    private func hasOneNetworkID(_ cluster: Cluster) async throws {
+        let id = try await cluster[1].sh("docker network inspect -f '{{.Id}}' shared")
+        for host in cluster.hosts {
+            try await host.sh("docker run -d --name box --network shared \(Self.sleeper)")
+            #expect(try await host.sh("docker inspect -f '{{.NetworkSettings.Networks.shared.NetworkID}}' box") == id)
+            #expect(try await host.ask("GET", "/containers/json").text.contains(#""NetworkID":"\#(id)""#))
+            #expect(try await host.sh("docker ps -f name=box -f network=\(id.prefix(12)) --format '{{.Names}}'") == "box")
+            let events = try await host.sh(
+                "docker events --since 1 --until 0s -f network=\(id) -f event=connect --format '{{.Actor.ID}} {{.Actor.Attributes.type}}'"
+            )
+            #expect(Set(events.split(separator: "\n")) == ["\(id) overlay"])
+            try await host.sh("docker rm -f box")
+        }
+    }
+
+    private func recreatesWithFixedAddress(_ cluster: Cluster) async throws {
+        let (manager, worker) = (cluster[1], cluster[2])
+        let file = """
+            services: {app: {image: whoami, networks: {shared: {ipv4_address: 10.0.90.22}}}}
+            networks: {shared: {external: true}}
+            """
+        let up = "docker compose -p own -f - up -d"
+        let container = "docker ps -q -f name=own-app"
+        let first = try await manager.sh("\(up) && \(container)", input: file)
+        #expect(try await manager.sh("\(up) && \(container)", input: file) == first)
+        #expect(try await manager.sh("\(up) --force-recreate && \(container)", input: file) != first)
+        try await eventually("the new container answers") {
+            try await worker.attempt("docker run --rm --network shared busybox wget -qO- -T 2 http://10.0.90.22/").succeeded
+        }
+        // The address moves to another node while its first container exists.
+        try await manager.sh("docker stop own-app-1")
+        try await eventually("the address is free") {
+            try await worker.attempt("docker rm -f twin; docker run -d --name twin --network shared --ip 10.0.90.22 whoami")
+                .succeeded
+        }
+        try await eventually("the other container answers") {
+            try await manager.attempt("docker run --rm --network shared busybox wget -qO- -T 2 http://10.0.90.22/").succeeded
+        }
+        try await manager.sh("docker rm own-app-1")
+        try await worker.sh("docker rm -f twin")
+    }
+
+    private func sparesLabelledNetworks(_ cluster: Cluster) async throws {
+        let pruned = try await cluster[2].sh(
+            "{ docker network create --label keep=1 mine; docker network create other; } >/dev/null; docker network prune -f --filter 'label!=keep=1'"
+        )
+        #expect(pruned.split(separator: "\n") == ["Deleted Networks:", "other"])
+    }
+
+    private func runsJobsAgain(_ cluster: Cluster) async throws {
+        let file = "{version: '3.9', services: {migrate: {image: busybox, command: date, deploy: {mode: replicated-job}}}}"
+        for runs in 1...2 {
+            try await cluster[1].sh("docker stack deploy -d -c - jobs", input: file)
+            try await eventually("the job has run \(runs) times", within: .seconds(30)) {
+                try await cluster[1].sh("docker service ps --format '{{.CurrentState}}' jobs_migrate | grep -c Complete")
+                    == "\(runs)"
+            }
+        }
+    }
+
+    private func sharesAliases(_ cluster: Cluster) async throws {
+        try await cluster[1].sh(
+            "docker service create -d --name idle --network name=shared,alias=db --constraint node.labels.zone==b whoami")
+        let lookup = "docker run --rm --network shared busybox nslookup -type=a"
+        let answers = try await cluster[1].sh("\(lookup) db. | grep 'Address: 10'")
+        #expect(try await cluster[1].sh("\(lookup) web. | grep 'Address: 10'") == answers)
+    }
+
+    private func acceptsBuiltInNetworksByID(_ cluster: Cluster) async throws {
+        let id = try await cluster[1].sh("docker network inspect -f '{{.Id}}' host")
+        let container = #"{"Image":"busybox","Args":["sleep","1d"],"StopSignal":"KILL"}"#
+        let spec = #"{"Name":"exporter","TaskTemplate":{"ContainerSpec":\#(container),"Networks":[{"Target":"\#(id)"}]}}"#
+        let response = try await cluster[1].ask("POST", "/services/create", spec)
+        try #require(response.status == 201, "\(response)")
+        try await cluster.running(1, of: "exporter")
+        try await cluster[1].sh("docker service rm exporter")
+    }
+
+    private func usesNodeLocalNetworks(_ cluster: Cluster) async throws {
+        for host in cluster.hosts {
+            try await host.sh(
+                "docker network create --config-only --subnet 172.30.0.0/16 --ip-range 172.30.\(host.number).0/24 -o parent=eth0 lan-config"
+            )
+        }
+        try await cluster[1].sh(
+            """
+            set -e; docker network create -d macvlan --scope swarm --attachable --config-from lan-config lan
+            docker service create -d --name lan --mode global --network lan --network shared whoami
+            """)
+        try await cluster.running(2, of: "lan")
+        let address = try await cluster[2].sh(
+            "docker inspect -f '{{.NetworkSettings.Networks.lan.IPAddress}}' $(docker ps -q -f name=lan)")
+        expect(address, matches: #"172\.30\.2\.\d+"#)
+        try await cluster[1].sh("docker run --rm --network lan busybox wget -qO- -T 5 http://\(address)/")
+        #expect(try await cluster[2].sh("docker network ls -f name=^lan$ --format '{{.Driver}} {{.Scope}}'") == "macvlan swarm")
+        try await cluster[1].sh("docker service rm lan")
+        try await eventually("the network is removed") { try await cluster[1].attempt("docker network rm lan").succeeded }
+        try await eventually("the worker has removed its part") {
+            try await cluster[2].sh("docker network ls -q -f name=^lan$").isEmpty
+        }
+    }
+
+    /// Comes last, because it stops an engine.
+    private func reportsMissingLogs(_ cluster: Cluster) async throws {
+        try await cluster[1].sh(
+            "docker service create -d --name talk --mode global --stop-signal KILL busybox sh -c 'echo up; sleep 1d'")
+        try await cluster.running(2, of: "talk")
+        try await cluster[2].sh("systemctl stop docker docker.socket")
+        try await eventually("the worker is down") { try await cluster.nodes().contains { $0.hasPrefix("node-2 Down") } }
+        let logs = try await cluster[1].attempt("docker service logs --raw talk")
+        #expect(!logs.succeeded && logs.text == "up\n", "\(logs.text)")
+        #expect(
+            logs.errorText.contains("incomplete log stream") && logs.errorText.contains("is not available"), "\(logs.errorText)")
+    }
+}

@@ -17,7 +17,7 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 # Test environments need root. Everything is built as the user.
 AS_ROOT = scripts/as-root
 
-.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
+.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
@@ -121,7 +121,8 @@ test-build: sudo test-compile page
 # These suites start other processes, need root, or need a CPU for themselves. Kernel tests create their own network namespaces.
 COMPONENTS = 'Tests\.Etcd|SimulationTests|KernelTests|ClusterNodeTests|HostShellTests|SecretFileTests|WorkerTests.*removed.tasks'
 
-FILTER ?=
+# Only from the command line: a variable of the environment would narrow `make test`.
+FILTER =
 
 test-unit: test-compile ## test logic, codecs and golden files: FILTER=FaultTests chooses tests by a regular expression
 	$(if $(FILTER),,scripts/test/check-tiers && scripts/test/check-setup)
@@ -217,6 +218,9 @@ robustness: NODE_TESTS = --filter 'EndToEndTests\.NodesRobustness'
 robustness: export SWARMLAB_MINUTES = $(MINUTES)
 robustness: export SWARMLAB_SEED = $(SEED)
 robustness: test-node ## test swarmd with random clients and faults: MINUTES=60 sets the time, SEED=17 repeats a run's choices
+
+differences: test-build ## search for differences from Docker's Swarm mode: MINUTES=60 sets the time, SEEDS='3 17' repeats sequences
+	SWARMLAB_SWARMD=$(TESTED)/swarmd $(AS_ROOT) scripts/nodes-bed Tests/Differences/search.py --minutes $(MINUTES) $(SEEDS)
 
 # These labs need checkpoints, or modules that not every host's kernel has.
 VM_LABS = rewind encrypted-network routing-mesh hardware-faults

@@ -1,0 +1,146 @@
+"""Runs steps on two swarms, and finds the differences that are not on the list of intended ones."""
+
+import re
+import time
+import tomllib
+from collections import Counter
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TypeVar
+
+from observation import Facts, Observation
+from steps import NAMES, Step
+from swarm import Result, Swarm, UnavailableError
+
+Answer = TypeVar("Answer")
+HERE = Path(__file__).resolve().parent
+DOCUMENT = HERE.parent.parent / "docs/swarmd/differences.md"
+# The seconds for which a difference has to last. Docker restarts a task after five.
+PATIENCE = 7
+# The seconds after which swarms are compared although they are not quiet.
+LIMIT = 40
+
+
+@dataclass(frozen=True)
+class Difference:
+    path: str
+    ours: str
+    dockers: str
+
+    @property
+    def kind(self) -> str:
+        """The same for differences between other objects."""
+        return NAMES.sub(lambda name: name[0][0] + "*", self.path)
+
+    @property
+    def parts_swarms(self) -> bool:
+        """True if a command has had an effect on one swarm only, after which they have no reason to be alike."""
+        ours, dockers = ((text.startswith("0"), text.rpartition(" leaves ")[2]) for text in (self.ours, self.dockers))
+        return self.path.startswith("command") and ours != dockers
+
+    def __str__(self) -> str:
+        return f"{self.path}\n  swarmd: {self.ours}\n  Docker: {self.dockers}"
+
+
+def intended() -> list[re.Pattern[str]]:
+    """Returns the patterns of intended.toml. Each of its entries has to quote differences.md."""
+    document = DOCUMENT.read_text()
+    entries = tomllib.loads(HERE.joinpath("intended.toml").read_text())["difference"]
+    for entry in entries:
+        if entry["says"] not in document:
+            raise SystemExit(f'differences: intended.toml quotes "{entry["says"]}", which is not in {DOCUMENT}')
+    return [re.compile(pattern, re.DOTALL) for entry in entries for pattern in entry["matches"]]
+
+
+class Comparison:
+    def __init__(self, ours: Swarm, dockers: Swarm, accepted: list[re.Pattern[str]]) -> None:
+        self.steps_run = 0
+        self._swarms = (ours, dockers)
+        self._accepted = accepted
+
+    def run(self, steps: list[Step], known: set[str]) -> Iterator[tuple[int, Difference]]:
+        """Yields each new kind of difference, with the number of steps that led to it.
+
+        Kinds in `known` are not reported, and the sequence goes on without waiting for them to end.
+        """
+        known = set(known)
+        self._both(Swarm.reset)
+        before: tuple[Observation, ...] = ()
+        for count, step in enumerate(steps, 1):
+            self.steps_run += 1
+            since = time.time()
+            results = self._run(step)
+            after, differences = self._settle(step, results, before, since, known)
+            for difference in differences:
+                if self._is_new(difference, known):
+                    known.add(difference.kind)
+                    yield count, difference
+            if not after or any(difference.parts_swarms for difference in differences):
+                return
+            before = after
+
+    def _run(self, step: Step) -> tuple[Result, ...]:
+        def run(swarm: Swarm) -> Result:
+            result = swarm.run(step.role, step.line)
+            # Either swarm may have changed the object between the client's two requests.
+            return swarm.run(step.role, step.line) if "update out of sequence" in result.output else result
+
+        return self._both(run)
+
+    def _settle(
+        self, step: Step, results: tuple[Result, ...], before: tuple[Observation, ...], since: float, known: set[str]
+    ) -> tuple[tuple[Observation, ...], list[Difference]]:
+        """Waits until both swarms are quiet and alike, or have been different for long enough."""
+        start = changed = time.monotonic()
+        last: list[Facts] = []
+        while True:
+            time.sleep(0.25)
+            now = time.monotonic()
+            try:
+                seen = self._both(lambda swarm: Observation(swarm, since))
+                facts = [dict(observation.facts) for observation in seen]
+                if facts != last or not all(observation.is_quiet for observation in seen):
+                    last, changed = facts, now
+                    if now < start + LIMIT:
+                        continue
+                with ThreadPoolExecutor(2) as threads:
+                    list(threads.map(Observation.probe, seen))
+            except UnavailableError as error:
+                if now > start + LIMIT:
+                    return (), [Difference("a swarm does not answer", str(error), "")]
+                continue
+            for side, observation in enumerate(seen):
+                add_command(observation, step, results[side], before[side] if before else observation)
+            differences = compare(seen[0].facts, seen[1].facts)
+            passing = [found for found in differences if self._is_new(found, known) and not found.path.startswith("command")]
+            parted = [found for found in differences if found.parts_swarms]
+            if parted or not passing or now > min(changed + PATIENCE, start + LIMIT):
+                return seen, parted or differences
+
+    def _is_new(self, difference: Difference, known: set[str]) -> bool:
+        return difference.kind not in known and not any(pattern.match(str(difference)) for pattern in self._accepted)
+
+    def _both(self, work: Callable[[Swarm], Answer]) -> tuple[Answer, ...]:
+        with ThreadPoolExecutor(2) as threads:
+            return tuple(threads.map(work, self._swarms))
+
+
+def add_command(after: Observation, step: Step, result: Result, before: Observation) -> None:
+    """Adds a command's status and output, the containers that it leaves, and the tasks that it has created."""
+    verb = re.search(r"docker( [a-z]+\b){1,2}( --filter \w+)?", step.line)
+    # Lines of several objects or nodes come in any order.
+    lines = sorted(filter(None, map(str.strip, after.normalized(before.named(result.output)).splitlines())))
+    after.facts[f"command {verb[0] if verb else step.line}"] = {f"{result.status} {lines} leaves {after.standalone}"}
+    if step.command.startswith("docker service") or "docker stack" in step.command:
+        for service, count in Counter(name for task, name in after.tasks.items() if task not in before.tasks).items():
+            after.facts[f"new tasks {service}"] = {str(count)}
+
+
+def compare(ours: Facts, dockers: Facts) -> list[Difference]:
+    def text(facts: Facts, path: str) -> str:
+        return " | ".join(sorted(facts.get(path, ["-"])))
+
+    paths = sorted({*ours, *dockers})
+    return [Difference(path, text(ours, path), text(dockers, path)) for path in paths if ours.get(path) != dockers.get(path)]

@@ -1,0 +1,200 @@
+"""Describes what a user can see of a swarm, in a form that is the same for two swarms that behave alike."""
+
+import ipaddress
+import json
+import re
+import time
+from collections import Counter, defaultdict
+from typing import Any
+from urllib.parse import quote
+
+from probes import Inside
+from swarm import ROLES, Swarm, UnavailableError
+
+# The values at each path, such as `service s1 Spec.Mode.Replicated.Replicas`. The tasks of a service share their paths.
+Facts = dict[str, set[str]]
+
+TIMES = {"CreatedAt", "UpdatedAt", "Created", "StartedAt", "CompletedAt", "LastExecution", "Timestamp"}
+SETTLED = {"pending", "running", "complete", "shutdown", "failed", "rejected", "orphaned"}
+ANONYMOUS = [
+    (re.compile(r"\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b"), "<hex>"),
+    (re.compile(r"\b[0-9a-z]{25}\b"), "<id>"),
+    # Steps choose addresses that end in 50 or 60, and the swarm all others.
+    (re.compile(r"\b(?:10|172)\.\d+\.\d+\.\d+\b(?<!\.50)(?<!\.60)"), "<address>"),
+]
+
+
+class Observation:
+    """Reads a swarm's objects and containers. Raises `UnavailableError` if they change meanwhile."""
+
+    def __init__(self, swarm: Swarm, since: float) -> None:
+        self.facts: Facts = defaultdict(set)
+        self._swarm = swarm
+        self._services = swarm.get("manager", "/services?status=true")
+        self._tasks = [task for task in swarm.get("manager", "/tasks") if task.get("ServiceID")]
+        self._networks = swarm.get("manager", "/networks")
+        others = {kind: swarm.get("manager", f"/{kind}s") for kind in ("node", "secret", "config")}
+        self._names = {network["Id"]: network["Name"] for network in self._networks}
+        for item in self._services + others["secret"] + others["config"]:
+            self._names[item["ID"]] = item["Spec"]["Name"]
+        self._names |= {node["ID"]: "node" for node in others["node"]}
+        self._containers = [
+            (role, swarm.get(role, f"/containers/{listed['Id']}/json"))
+            for role in ROLES
+            for listed in swarm.get(role, "/containers/json?all=1")
+            if listed["State"] == "running" or "com.docker.swarm.task.id" not in listed["Labels"]
+        ]
+        for node in others["node"]:
+            shown = {"Spec": node["Spec"], "Status": node["Status"], "ManagerStatus": node.get("ManagerStatus")}
+            self._add(f"node {node['Description'].get('Hostname')}", shown)
+        for kind in ("secret", "config"):
+            for item in others[kind]:
+                self._add(f"{kind} {item['Spec']['Name']}", item["Spec"])
+        self._add_services()
+        self._add_networks()
+        self._add_containers()
+        self._add_events(since)
+
+    @property
+    def is_quiet(self) -> bool:
+        """True if no task or update is under way."""
+        updates = [service.get("UpdateStatus", {}).get("State") for service in self._services]
+        is_updating = "updating" in updates or "rollback_started" in updates
+        return not is_updating and all(
+            task["Status"]["State"] in SETTLED and (task["Status"]["State"] != "running" or task["DesiredState"] == "running")
+            for task in self._tasks
+        )
+
+    @property
+    def tasks(self) -> dict[str, str]:
+        """The name of each task's service, by the task's ID."""
+        return {task["ID"]: self._names[task["ServiceID"]] for task in self._tasks if task["ServiceID"] in self._names}
+
+    @property
+    def standalone(self) -> list[str]:
+        """The names of the containers that are no tasks."""
+        return sorted(name for _, container in self._containers if (name := owner(container)).startswith("c"))
+
+    def named(self, text: str) -> str:
+        """Returns the text with names in place of known IDs."""
+        for identifier, name in self._names.items():
+            text = text.replace(identifier, f"<{name}>")
+        return text
+
+    def normalized(self, text: str) -> str:
+        """Returns the text with names in place of known IDs, and placeholders for other IDs and addresses."""
+        text = self.named(text)
+        for pattern, placeholder in ANONYMOUS:
+            text = pattern.sub(placeholder, text)
+        return text
+
+    def _add(self, path: str, value: Any, separator: str = " ") -> None:
+        """Adds the leaves of a JSON value. Empty ones count as missing, as they do for clients in Go."""
+        if isinstance(value, dict):
+            for key, inner in value.items():
+                if key not in TIMES and key != "Version":
+                    self._add(f"{path}{separator}{self.normalized(key)}", inner, ".")
+        elif isinstance(value, list) and any(isinstance(inner, dict) for inner in value):
+            for inner in value:
+                self._add(path + "[]", inner, ".")
+        elif value:
+            self.facts[path].add(self.normalized(json.dumps(value)))
+
+    def _add_services(self) -> None:
+        for service in self._services:
+            name = service["Spec"]["Name"]
+            self._add(f"service {name}", service)
+            tasks = [task for task in self._tasks if task["ServiceID"] == service["ID"]]
+            current = [task for task in tasks if task["DesiredState"] in ("running", "complete")]
+            self._add(f"tasks {name}", Counter(task["Status"]["State"] for task in current))
+            for task in current:
+                status = {key: task["Status"].get(key) for key in ("Message", "Err", "PortStatus")}
+                networks = [place["Network"]["ID"] for place in task.get("NetworksAttachments", [])]
+                self._add(f"task {name}", {"Spec": task["Spec"], "Status": status, "Networks": sorted(map(self.normalized, networks))})
+
+    def _add_networks(self) -> None:
+        for network in self._networks:
+            self._add(f"network {network['Name']}", network)
+        # The swarm networks of a worker depend on the choice of nodes.
+        local = self._swarm.get("worker", "/networks?filters=" + quote('{"scope":["local"]}'))
+        self._add("worker networks", sorted(network["Name"] for network in local))
+
+    def _add_containers(self) -> None:
+        for _, container in self._containers:
+            name = owner(container)
+            self._add(f"container {name}", {key: container[key] for key in ("Config", "HostConfig", "Mounts")})
+            self._add(f"container {name} Running", container["State"]["Running"])
+            for network, endpoint in container["NetworkSettings"]["Networks"].items():
+                # Only a running container is sure to be in the network that has this ID now.
+                is_in_swarm = any(known["Name"] == network and known["Scope"] == "swarm" for known in self._networks)
+                keys = ("NetworkID", "IPAddress", "IPPrefixLen") if is_in_swarm and container["State"]["Running"] else ()
+                self._add(f"container {name} Networks.{network}", {"Listed": True} | {key: endpoint[key] for key in keys}, ".")
+
+    def _add_events(self, since: float) -> None:
+        for event in self._swarm.get("manager", f"/events?since={since:.6f}&until={time.time():.6f}"):
+            attributes = event["Actor"]["Attributes"]
+            container = next((owner(found) for _, found in self._containers if found["Id"] == attributes.get("container")), "")
+            # Docker updates objects for reasons of its own, and tasks connect on any node.
+            if event["scope"] == "swarm" and event["Action"] != "update":
+                self._add(f"event {event['Type']} {event['Action']} {attributes.get('name')}", True)
+            elif event["Type"] == "network" and event["Action"] == "connect" and container.startswith("c"):
+                self._add(f"event network connect {attributes['name']}", f"{event['Actor']['ID']} {attributes['type']}")
+
+    def probe(self) -> None:
+        """Adds what the programs in containers see, and the users' firewall. It takes longer than all the rest."""
+        running = [(role, container) for role, container in self._containers if container["State"]["Running"]]
+        owners = {
+            endpoint["IPAddress"]: f"{owner(container)}@{network}"
+            for _, container in running
+            for network, endpoint in container["NetworkSettings"]["Networks"].items()
+            if self._is_overlay(network)
+        }
+        virtual = {
+            place["Addr"].split("/")[0]: f"vip of {service['Spec']['Name']}@{self._names.get(place['NetworkID'])}"
+            for service in self._services
+            for place in service["Endpoint"].get("VirtualIPs", [])
+            if "Addr" in place
+        }
+        services = [service["Spec"]["Name"] for service in self._services]
+        names = [*services, *(f"tasks.{name}" for name in services), "db", "web", "box", "c1", "c2"]
+        for name, (role, container) in {owner(container): (role, container) for role, container in running}.items():
+            inside = Inside(self._swarm.root(role) / "proc" / str(container["State"]["Pid"]))
+            networks = container["NetworkSettings"]["Networks"]
+            try:
+                self._add_files(name, inside)
+                if "host" in networks:
+                    continue
+                for destination, mtu in inside.routes():
+                    self._add(f"inside {name} route to {self._network_of(destination)}", f"MTU {mtu}")
+                if not any(self._is_overlay(network) and network != "ingress" for network in networks):
+                    continue
+                for asked, addresses in inside.resolve(names).items():
+                    self._add(f"inside {name} resolves {asked}", sorted((owners | virtual).get(a, "other") for a in addresses))
+                self._add(f"inside {name} reaches", sorted({owners[address] for address in inside.reaches(owners)}))
+            except OSError as error:
+                raise UnavailableError(f"container {name}: {error}") from error
+        rules = self._swarm.run("worker", "iptables -S DOCKER-USER").output.splitlines()
+        self._add("worker DOCKER-USER", [rule for rule in rules if not rule.endswith("-j RETURN")])
+
+    def _add_files(self, name: str, inside: Inside) -> None:
+        self._add(f"inside {name} environment", inside.environment())
+        for mount in inside.mounts():
+            path, mode = mount.split()
+            self._add(f"inside {name} mount {path}", mode)
+            if path.startswith(("/run/secrets/", "/k", "/etc/k", "/etc/resolv", "/etc/hosts")):
+                self._add(f"inside {name} file {path}", inside.file(path))
+
+    def _is_overlay(self, name: str) -> bool:
+        return any(network["Name"] == name and network["Driver"] == "overlay" for network in self._networks)
+
+    def _network_of(self, destination: str) -> str:
+        for network in self._networks:
+            for pool in network["IPAM"]["Config"] or []:
+                if network["Driver"] == "overlay" and ipaddress.ip_address(destination) in ipaddress.ip_network(pool["Subnet"], False):
+                    return str(network["Name"])
+        return "default" if destination == "0.0.0.0" else "a local network"
+
+
+def owner(container: Any) -> str:
+    """Returns the name of a task's service, or of a standalone container."""
+    return str(container["Config"]["Labels"].get("com.docker.swarm.service.name") or container["Name"].lstrip("/"))

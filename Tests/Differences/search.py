@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""Searches for differences between swarmd and Docker's Swarm mode. Run it with `make differences`.
+
+Exit status 1 if it finds one that is not in intended.toml.
+"""
+
+import argparse
+import itertools
+import random
+import sys
+import time
+from collections.abc import Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+
+from comparison import Comparison, Difference, intended
+from options import Options
+from steps import Step, Typist
+from swarm import Swarm
+
+
+def simpler(steps: list[Step], difference: Difference) -> Iterator[list[Step]]:
+    """Yields shorter sequences, those that save most first. The last step stays."""
+    names = steps[-1].names | Step("", difference.path).names
+    yield steps[-1:]
+    yield [step for step in steps[:-1] if step.names & names] + steps[-1:]
+    for index in reversed(range(len(steps) - 1)):
+        yield steps[:index] + steps[index + 1 :]
+    for index, step in enumerate(steps):
+        for option in step.options:
+            yield [*steps[:index], step.without(option), *steps[index + 1 :]]
+
+
+def shrunk(comparison: Comparison, steps: list[Step], difference: Difference, known: set[str], seconds: float) -> list[Step]:
+    """Returns the shortest sequence with the same kind of difference that it finds in the time."""
+    end = time.monotonic() + seconds
+    tried = [steps]
+    while time.monotonic() < end:
+        candidate = next((other for other in simpler(steps, difference) if other not in tried), None)
+        if candidate is None:
+            break
+        tried.append(candidate)
+        found = comparison.run(candidate, known - {difference.kind})
+        if count := next((count for count, other in found if other.kind == difference.kind), 0):
+            steps = candidate[:count]
+            tried.append(steps)
+    return steps
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("seeds", type=int, nargs="*", help="sequences to run; without any, new ones until the time is over")
+    parser.add_argument("--minutes", type=float, default=10)
+    parser.add_argument("--length", type=int, default=16, help="steps of a sequence")
+    parser.add_argument("--shrink", type=float, default=120, metavar="SECONDS", help="time for shortening a sequence")
+    parser.add_argument("--control", action="store_true", help="compare Docker with itself: every finding is a defect of this search")
+    arguments = parser.parse_args()
+    accepted = [] if arguments.control else intended()
+    with ThreadPoolExecutor(2) as threads:
+        ours, dockers = threads.map(lambda first: Swarm(first, uses_engine=first == 3 or arguments.control), (1, 3))
+    comparison = Comparison(ours, dockers, accepted)
+    options = Options(lambda command: dockers.require("manager", f"docker {command} --help"))
+
+    end = time.monotonic() + 60 * arguments.minutes
+    new = itertools.takewhile(lambda _: time.monotonic() < end, itertools.count(random.randrange(10**6)))
+    seeds: Iterable[int] = arguments.seeds or new
+    known: set[str] = set()
+    sequences = steps_run = 0
+    for seed in seeds:
+        steps = Typist(seed, options).sequence(arguments.length)
+        start, comparison.steps_run = time.monotonic(), 0
+        findings = list(comparison.run(steps, known))
+        sequences, steps_run = sequences + 1, steps_run + comparison.steps_run
+        print(f"seed {seed}: {comparison.steps_run} steps in {time.monotonic() - start:.0f} s, {len(findings)} new differences")
+        known |= {difference.kind for _, difference in findings}
+        for count, group in itertools.groupby(findings, key=lambda finding: finding[0]):
+            differences = [difference for _, difference in group]
+            script = shrunk(comparison, steps[:count], differences[0], known, arguments.shrink)
+            print("", *script, "", *differences, "", sep="\n")
+        sys.stdout.flush()
+    print(f"{sequences} sequences, {steps_run} steps, {len(known)} kinds of differences that are not intended")
+    return 1 if known else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

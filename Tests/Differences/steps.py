@@ -1,0 +1,184 @@
+"""Draws sequences of what people type."""
+
+import json
+import random
+import re
+import shlex
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+
+from options import Options, forms
+from swarm import ROLES
+
+# A program that logs a line, and ends at once when it is told to.
+SERVER = ["sh", "-c", 'trap "exit 0" TERM; echo up; sleep 1d & wait']
+NAMES = re.compile(r"\b(?:[nscxk][1-3]|st)\b")
+SERVICES, NETWORKS, CONTAINERS = ["s1", "s2"], ["n1", "n2"], ["c1", "c2"]
+
+
+@dataclass(frozen=True)
+class Step:
+    """A shell command on a node. It also works without any of its options."""
+
+    role: str
+    command: str
+    options: tuple[str, ...] = ()
+    arguments: str = ""
+
+    @property
+    def line(self) -> str:
+        return " ".join(part for part in (self.command, *self.options, self.arguments) if part)
+
+    @property
+    def names(self) -> set[str]:
+        return set(NAMES.findall(self.line))
+
+    def without(self, option: str) -> "Step":
+        return replace(self, options=tuple(other for other in self.options if other != option))
+
+    def __str__(self) -> str:
+        return f"{self.role}$ {self.line}"
+
+
+class Typist:
+    """Draws steps from a seed. It prefers names that it has used, but does not know which commands have failed."""
+
+    def __init__(self, seed: int, options: Options) -> None:
+        self._random = random.Random(seed)
+        self._options = options
+        self._created: list[str] = []
+        self._places: dict[str, str] = {}
+
+    def sequence(self, length: int) -> list[Step]:
+        kinds: list[tuple[int, Callable[[], Step]]] = [
+            (2, self._create_network), (1, self._create_local_network), (2, self._change_network), (2, self._data),
+            (4, self._create_service), (6, self._change_service), (3, self._create_container), (5, self._change_container),
+            (3, self._stack), (1, self._compose), (1, self._node), (1, self._host), (5, self._query),
+        ]  # fmt: skip
+        steps = [self._create_network(), self._data(), self._create_service(), self._create_container()]
+        while len(steps) < length:
+            repeats = self._random.random() < 0.15
+            draw = self._random.choices([kind for _, kind in kinds], [weight for weight, _ in kinds])[0]
+            steps.append(steps[-1] if repeats else draw())
+        return steps
+
+    def _one(self, *choices: str) -> str:
+        return self._random.choice(choices)
+
+    def _some(self, command: str, most: int, always: tuple[str, ...] = ()) -> tuple[str, ...]:
+        known = self._options.of(command)
+        names = self._random.sample(sorted(known), self._random.randint(0, min(most, len(known))))
+        return always + tuple(self._one(*known[name]) for name in names)
+
+    def _maybe(self, chance: float, name: str) -> tuple[str, ...]:
+        return (self._one(*forms(name, "string")),) if self._random.random() < chance else ()
+
+    def _new(self, names: list[str]) -> str:
+        name = next((name for name in names if name not in self._created), self._one(*names))
+        self._created.append(name)
+        return name
+
+    def _old(self, names: list[str]) -> str:
+        used = [name for name in names if name in self._created]
+        return self._one(*(used if used and self._random.random() < 0.95 else names))
+
+    def _create_network(self) -> Step:
+        name = self._new(NETWORKS)
+        usual = (f"--subnet 10.9.{name[1]}.0/24", "--attachable")[self._random.choice([0, 0, 0, 1, 1, 2]) :]
+        drawn = [option for option in self._some("network create", 2) if not (usual[1:] and option.startswith("--subnet"))]
+        return Step("manager", "docker network create -d overlay", (*usual, *drawn), name)
+
+    def _create_local_network(self) -> Step:
+        if self._random.random() < 0.5:
+            return Step(self._one(*ROLES), "docker network create", self._maybe(0.7, "label"), "n3")
+        driver = self._one("bridge", "macvlan", "ipvlan")
+        return Step("manager", f"docker network create --scope swarm -d {driver}", self._maybe(0.3, "label"), self._new(NETWORKS))
+
+    def _change_network(self) -> Step:
+        if self._random.random() < 0.3:
+            return Step("manager", "docker network rm", (), self._old(NETWORKS))
+        kept = self._one("label!=keep=1", "label!=flag", "label=zone", "until=1h", "name=n1")
+        return Step(self._one(*ROLES), "docker network prune -f", (f"--filter '{kept}'",))
+
+    def _data(self) -> Step:
+        kind, names = self._random.choice([("secret", ["x1", "x2"]), ("config", ["k1", "k2"])])
+        if set(names) & set(self._created) and self._random.random() < 0.4:
+            return Step("manager", f"docker {kind} rm", (), self._old(names))
+        command = f"echo 'of {{{{.Service.Name}}}}' | docker {kind} create"
+        return Step("manager", command, self._some(f"{kind} create", 1), f"{self._new(names)} -")
+
+    def _create_service(self) -> Step:
+        name = self._new(SERVICES)
+        network = self._old(NETWORKS)
+        usual: tuple[str, ...] = self._random.choice([(), (f"--network {network}",), (f"--network name={network},alias=db",)])
+        usual += self._maybe(0.3, "mode") + ("--update-monitor 1s", "--rollback-monitor 1s")
+        options = self._some("service create", 4, usual)
+        program = ["echo", "done"] if any(option.endswith("-job'") for option in options) else SERVER
+        return Step("manager", f"docker service create -d --name {name}", options, f"busybox {shlex.join(program)}")
+
+    def _change_service(self) -> Step:
+        name = self._old(SERVICES)
+        if self._random.random() < 0.7:
+            return Step("manager", "docker service update -d", self._some("service update", 3), name)
+        return Step("manager", "docker service " + self._one(f"rollback -d {name}", f"rm {name}", f"scale -d {name}=2"))
+
+    def _create_container(self) -> Step:
+        name = self._new(CONTAINERS)
+        role = self._places.setdefault(name, self._one(*ROLES))
+        options: tuple[str, ...] = (f"--network {self._old(NETWORKS)}",) if self._random.random() < 0.7 else ()
+        if options:
+            options += self._random.choice([(), (), (f"--ip 10.9.{options[0][-1]}.50",)]) + self._maybe(0.3, "network-alias")
+        options += self._maybe(0.3, self._one("hostname", "dns", "restart", "add-host", "dns-search"))
+        return Step(role, f"docker {self._one('run -d', 'run -d', 'create')} --name {name}", options, f"busybox {shlex.join(SERVER)}")
+
+    def _change_container(self) -> Step:
+        name = self._old(CONTAINERS)
+        role = self._places.get(name, "manager")
+        verb = self._one("connect", "connect", "disconnect", "start", "stop", "restart", "rm -f")
+        if not verb.endswith("connect"):
+            return Step(role, f"docker {verb}", (), name)
+        return Step(role, f"docker network {verb}", self._some(f"network {verb}", 1), f"{self._old(NETWORKS)} {name}")
+
+    def _stack(self) -> Step:
+        if "st" in self._created and self._random.random() < 0.2:
+            return Step("manager", "docker stack rm st")
+        self._created.append("st")
+        web = {"image": "busybox", "command": SERVER, "deploy": {"update_config": {"monitor": "1s"}}}
+        if self._random.random() < 0.3:
+            web["environment"] = ["A=1"]
+        job = {"image": "busybox", "command": ["true"], "deploy": {"mode": self._one("replicated-job", "replicated-job", "global-job")}}
+        services = {"web": web, "job": job} if self._random.random() < 0.7 else {"web": web}
+        file = shlex.quote(json.dumps({"version": "3.9", "services": services}))
+        return Step("manager", f"echo {file} | docker stack deploy -d -c -", self._random.choice([(), ("--prune",)]), "st")
+
+    def _compose(self) -> Step:
+        network = self._old(NETWORKS)
+        place = self._random.choice([{}, {"ipv4_address": f"10.9.{network[1]}.60"}])
+        service = {"image": "busybox", "container_name": "c3", "command": SERVER, "networks": {network: place}}
+        file = shlex.quote(json.dumps({"services": {"app": service}, "networks": {network: {"external": True}}}))
+        options = self._random.choice([(), ("--force-recreate",)])
+        return Step("manager", f"echo {file} | docker compose -p own -f - up -d", options)
+
+    def _node(self) -> Step:
+        return Step("manager", "docker node update", self._some("node update", 2), self._one(*ROLES))
+
+    def _host(self) -> Step:
+        rule = "iptables -F DOCKER-USER; iptables -A DOCKER-USER -i eth0 -p tcp --dport 81 -j DROP"
+        return Step("worker", self._one("systemctl restart docker", rule))
+
+    def _query(self) -> Step:
+        service, network = self._old(SERVICES), self._old(NETWORKS)
+        label = self._one("label=zone", "label=keep=1", "label=keep=2", "name=1", "nothing=1")
+        scope = self._one(label, "driver=overlay", "scope=swarm", "type=custom", "dangling=true")
+        lines = [
+            f"docker service ls --filter {self._one(label, 'mode=global', 'name=s')} --format '{{{{.Name}}}} {{{{.Mode}}}} {{{{.Replicas}}}}'",
+            f"docker service ps --filter desired-state={self._one('running', 'ready', 'gone')} --format '{{{{.Image}}}}' {service}",
+            f"docker service logs --raw {service}",
+            f"docker service inspect --pretty {service} | grep -v -e Started: -e Completed:",
+            f"docker network ls --filter {scope} --format '{{{{.Name}}}} {{{{.Driver}}}} {{{{.Scope}}}}'",
+            f"docker ps -a --filter name=^c --filter network=$(docker network inspect -f '{{{{.Id}}}}' {network}) --format '{{{{.Names}}}}'",
+            f"docker node ls --filter {self._one(label, 'role=worker', 'node.label=zone')} --format '{{{{.Hostname}}}} {{{{.Status}}}}'",
+            f"docker {self._one('secret', 'config')} ls --filter {label} --format '{{{{.Name}}}}'",
+            "docker stack ls; docker stack services --format '{{.Name}} {{.Replicas}}' st",
+        ]
+        return Step("manager", self._one(*lines))

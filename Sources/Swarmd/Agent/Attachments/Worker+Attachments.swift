@@ -100,7 +100,7 @@ extension Worker {
             attachment.hasLocalNetworks = hasLocalNetworks
             save(attachment)
         }
-        if isComplete { await networks.update(annotated(nodeNetworks)) }
+        if isComplete { await publishNetworks() }
         guard found.state.pid > 0 else { return }
         await redirectNames(of: found, left: left)
         correctAddresses(of: found)

@@ -56,6 +56,9 @@ public actor Worker {
     private var data: [TaskData.Key: TaskData] = [:]
     /// The networks received in this process.
     var nodeNetworks = NodeNetworks()
+    /// The same, also while the data plane has not taken them yet.
+    private var newestNetworks = NodeNetworks()
+    private var publications = 0
     /// Address reservations of standalone containers, by ID.
     var attachments: [String: Attachment] = [:]
     let attachmentSignals: AsyncStream<Void>
@@ -147,7 +150,8 @@ public actor Worker {
             var updated = assignments.isComplete ? NodeNetworks() : nodeNetworks
             updated.apply(assignments.network)
             // Networks come before the tasks that use them.
-            await networks.update(annotated(updated, for: assignments.tasks))
+            newestNetworks = annotated(updated, for: assignments.tasks)
+            await publishNetworks()
             nodeNetworks = updated
             networkChanges.send(())
         }
@@ -169,10 +173,20 @@ public actor Worker {
         if isFirst { removeOrphans() }
     }
 
+    /// Passes the newest networks to the data plane. If calls overlap, the last state to arrive is the newest one.
+    func publishNetworks() async {
+        publications += 1
+        var published: Int
+        repeat {
+            published = publications
+            await networks.update(annotated(newestNetworks))
+        } while published != publications
+    }
+
     /// Returns the networks with what only this node knows about its containers.
     ///
     /// - Parameter new: tasks that have just arrived.
-    func annotated(_ networks: NodeNetworks, for new: [TaskRecord] = []) -> NodeNetworks {
+    private func annotated(_ networks: NodeNetworks, for new: [TaskRecord] = []) -> NodeNetworks {
         var networks = networks
         for task in new + entries.values.lazy.map(\.task).filter(\.hasLocalNetworks) where task.hasLocalNetworks {
             for place in task.networks { networks.endpoints[NodeNetworks.Key(place.networkID, task.id)]?.hasLocalNetworks = true }

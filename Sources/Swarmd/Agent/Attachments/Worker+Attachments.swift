@@ -59,19 +59,19 @@ extension Worker {
     /// - Parameter name: the container's name or ID.
     /// - Returns: the container's ID; nil if it is in no swarm network.
     public func checkStart(of name: String) async throws -> String? {
-        guard hasAttachments, let container = try? await engine.inspect(name)?.id, !attachments(of: container).isEmpty else {
-            return nil
-        }
+        guard hasAttachments, let found = try? await engine.inspect(name), !attachments(of: found.id).isEmpty else { return nil }
         // The other container may just have stopped.
         let limit = ContinuousClock.now + .seconds(2)
-        while let (network, address) = attachments(of: container).lazy.compactMap(conflict).first {
+        while found.state.pid == 0, let (network, address) = attachments(of: found.id).lazy.compactMap(conflict).first {
             guard ContinuousClock.now < limit else {
+                // As the engine does after a failed start. `docker run --rm` waits for it.
+                if found.host?.isRemovedAtEnd == true { try? await engine.remove(found.id) }
                 let reason = APIError.remote(.failedPrecondition, "Address already in use: \(address) in network \(network)")
                 throw APIError(reason.status, "Could not attach to network \(network): \(reason.message)")
             }
             try await Task.sleep(for: .milliseconds(50))
         }
-        return container
+        return found.id
     }
 
     private func conflict(of attachment: Attachment) -> (network: String, address: String)? {

@@ -45,9 +45,11 @@ struct ContainerInspection: Decodable, Sendable, Equatable {
 
     struct Host: Decodable, Sendable, Equatable {
         var nameservers: [String]?
+        var isRemovedAtEnd: Bool?
 
         enum CodingKeys: String, CodingKey {
             case nameservers = "Dns"
+            case isRemovedAtEnd = "AutoRemove"
         }
     }
 

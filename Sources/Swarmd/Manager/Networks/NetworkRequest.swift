@@ -16,9 +16,6 @@ extension NetworkCreateRequest {
             if isIngress == true { throw APIError(403, "Ingress network can only be global scope network") }
             return try localSpec(name: name, driver: driver)
         }
-        guard configFrom?.network.nonEmpty == nil else {
-            throw .remote(.unimplemented, "overlay networks cannot use --config-from: give them --subnet and --opt themselves")
-        }
         if isIngress == true, isAttachable == true { throw .remote(.invalidArgument, "ingress network cannot be attachable") }
         if isIPv6Enabled == true { throw .remote(.unimplemented, "swarm networks do not support IPv6") }
         if let driver = ipam?.driver, !["", "default"].contains(driver) {

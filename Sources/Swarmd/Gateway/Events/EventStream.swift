@@ -82,7 +82,7 @@ struct EventStream {
         var result = ByteBuffer()
         for line in lines.readableBytesView.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).dropLast() {
             let event = filter.namesNetworks || line.starts(with: Self.networkEvent) ? try? JSONParser.parse(line) : nil
-            let changed = await networkIDs.translated(event: event ?? .null)
+            let changed: JSONValue? = if let event { await networkIDs.translated(event: event) } else { nil }
             if let shown = changed ?? event, !filter.includes(engineEvent: shown) { continue }
             if let changed { result.writeString(changed.text) } else { result.writeBytes(line) }
             result.writeString("\n")

@@ -151,7 +151,7 @@ let package = Package(
             name: "SwarmNodeRuntime",
             dependencies: [
                 "SwarmManager", "SwarmAgent", "SwarmGateway", "SwarmSupport", "Netlink", "DockerAPI", "IPAddresses", "SwarmModel",
-                "SwarmRPC", "SwarmSecurity", "SwarmStore",
+                "SwarmRPC", "SwarmSecurity", "SwarmStore", "NFTables",
             ] + nio + logging,
             path: "Sources/Swarmd/Node", swiftSettings: settings),
         // The Docker Engine API: serves the swarm's endpoints, proxies the others to the engine.

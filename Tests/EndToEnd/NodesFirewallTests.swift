@@ -70,11 +70,23 @@ struct NodesFirewallTests {
     }
 
     @Test(arguments: Orchestrator.swarmdOnly)
-    func `managers still join where only the store's former port is open`(_ orchestrator: Orchestrator) async throws {
+    func `managers join at the store's former port, and keep their own routes`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, hosts: 2)
         for host in cluster.hosts { try await host.sh(Self.allow("2377 2380")) }
         try await cluster[1].sh("docker swarm init")
         try await cluster.join(cluster[2], as: "manager")
         #expect(try await cluster[2].sh("docker node ls -q | wc -l") == "2")
+
+        // Only the second node needs an address of this subnet.
+        try await cluster[2].sh("ip route add 10.0.90.7/32 dev eth0")
+        try await cluster[1].sh(
+            """
+            docker network create -d overlay --subnet 10.0.90.0/24 shared
+            docker service create -d --name web --network shared --constraint node.hostname==node-2 whoami
+            """)
+        try await eventually("the task names the address") {
+            try await cluster[1].sh("docker service ps --no-trunc web").contains("would cut this node off from 10.0.90.7")
+        }
+        #expect(try await !cluster[2].sh("ip route").contains("10.0.90.0/24"))
     }
 }

@@ -19,7 +19,7 @@ struct NodesHabitTests {
         try await cluster.running(1, of: "web")
         let checks = [
             connectsLater, hasOneNetworkID, recreatesWithFixedAddress, sparesLabelledNetworks, runsJobsAgain, sharesAliases,
-            acceptsBuiltInNetworksByID, usesNodeLocalNetworks, reportsMissingLogs,
+            acceptsBuiltInNetworksByID, usesNodeLocalNetworks, isolatesInIngress, describesSwarmInMetrics, reportsMissingLogs,
         ]
         for check in checks {
             do {
@@ -28,6 +28,56 @@ struct NodesHabitTests {
                 // It is recorded already.
             } catch {
                 Issue.record(error)
+            }
+        }
+    }
+
+    private func isolatesInIngress(_ cluster: Cluster) async throws {
+        try await cluster[1].sh(
+            """
+            docker service create -d --name open --mode global -p 9301:81 whoami
+            docker service create -d --name curious --constraint node.role==manager -p 9302:80 \(Self.sleeper)
+            """)
+        try await cluster.running(2, of: "open")
+        try await cluster.running(1, of: "curious")
+        for host in cluster.hosts {
+            let address = try await host.sh(
+                "docker inspect -f '{{.NetworkSettings.Networks.ingress.IPAddress}}' $(docker ps -q -f name=open)")
+            try await host.sh(
+                "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $(docker ps -q -f name=open)) curl -sS http://127.0.0.1/")
+            #expect(
+                try await !cluster[1].attempt("docker exec $(docker ps -q -f name=curious) wget -qO- -T 2 http://\(address)/")
+                    .succeeded)
+        }
+        try await cluster[1].sh("docker service rm open curious")
+    }
+
+    private func describesSwarmInMetrics(_ cluster: Cluster) async throws {
+        let (manager, worker) = (cluster[1], cluster[2])
+        for host in cluster.hosts {
+            try await host.sh(
+                """
+                jq '."metrics-addr" = "0.0.0.0:9323"' /etc/docker/daemon.json >/tmp/new && cp /tmp/new /etc/docker/daemon.json
+                systemctl restart docker
+                """)
+        }
+        let swarmID = try await manager.sh("docker info -f '{{.Swarm.Cluster.ID}}'")
+        let services = try await manager.sh("docker service ls -q | wc -l")
+        let expected = [
+            (
+                manager,
+                ["swarm_manager_leader 1", #"swarm_manager_nodes{state="ready"} 2"#, "swarm_manager_services_total \(services)"]
+            ),
+            (worker, ["swarm_manager_leader 0", "swarm_node_manager 0"]),
+        ]
+        for (host, lines) in expected {
+            let info = #"swarm_node_info{node_id="\#(try await cluster.id(of: host))",swarm_id="\#(swarmID)"} 1"#
+            for (client, address) in [(manager, host.address), (host, "localhost")] {
+                try await eventually("\(host.name) has the metrics \(lines) at \(address)") {
+                    let text = try await client.sh("curl -sS --compressed http://\(address):9323/metrics")
+                    return Set(text.split(separator: "\n").map(String.init)).isSuperset(of: lines + [info])
+                        && text.contains("engine_daemon_")
+                }
             }
         }
     }

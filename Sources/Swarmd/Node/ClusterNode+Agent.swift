@@ -45,8 +45,8 @@ extension ClusterNode: AgentHost {
         guard hasOverlayNetworks else { return NoDataPlane() }
         do {
             return try Overlay.ofThisHost(
-                nodeID: nodeID, engineSocket: engineSocket, file: files.networks, tunnelKey: tunnelKey, group: group,
-                logger: logger)
+                nodeID: nodeID, engineSocket: engineSocket, file: files.networks, tunnelKey: tunnelKey,
+                hostAddresses: HostNetworks.singleAddresses, group: group, logger: logger)
         } catch {
             logger.error("overlay networks are unavailable on this node", metadata: ["error": "\(error)"])
             return NoDataPlane()

@@ -18,7 +18,7 @@ extension ClusterNode {
         let addresses = HostAddresses.current()
         let listen = try addresses.listen(request.listenAddress ?? "")
         let advertise = try addresses.advertise(
-            request.advertiseAddress ?? "", listen: listen, else: DefaultAdvertiseAddress.ofThisHost())
+            request.advertiseAddress ?? "", listen: listen, else: EngineOptions.ofThisHost().defaultAdvertiseAddress)
         let dataPath = try addresses.dataPath(request.dataPathAddress ?? "", advertise: advertise)
         let availability = try Availability(requested: request.availability)
         let plan = try SwarmPlan(request, now: now())

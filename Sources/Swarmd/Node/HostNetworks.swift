@@ -18,6 +18,9 @@ enum HostNetworks {
         return networks(inRoutes: lines) + ResolverFile.remoteServers().map { IPv4Block(containing: $0, length: 32) }
     }
 
+    /// Returns the host's gateways and DNS servers, and the destinations of its routes to single hosts.
+    @Sendable static func singleAddresses() -> [IPv4Address] { current().filter { $0.length == 32 }.map { IPv4Address($0.base) } }
+
     /// Parses the lines of `/proc/net/route` (proc(5)), without default routes and those of overlay networks.
     static func networks(inRoutes lines: [String]) -> [IPv4Block] {
         lines.flatMap { line -> [IPv4Block] in

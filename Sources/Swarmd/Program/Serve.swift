@@ -66,19 +66,21 @@ struct Serve: AsyncParsableCommand {
                     TLSEndpoint(address: $0.address, port: $0.port, authority: tlsCa, certificate: tlsCert, key: tlsKey)
                 }),
             backend: node, logger: log, group: group)
-        try await withTaskExecutorPreference(Self.executor) { try await Self.serve(gateway, for: node) }
+        let metrics = MetricsProxy(for: node, group: group, logger: log)
+        try await withTaskExecutorPreference(Self.executor) { try await Self.serve(gateway, metrics, for: node) }
     }
 
     // Never shut down, as tasks may still run when the process ends.
     private static let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     private static let executor = EventLoopExecutor(group.next())
 
-    private static func serve(_ gateway: Gateway, for node: ClusterNode) async throws {
+    private static func serve(_ gateway: Gateway, _ metrics: MetricsProxy, for node: ClusterNode) async throws {
         let stop = StopSignals()
         await node.resume()
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { await node.run() }
             tasks.addTask { try await gateway.run { _ in ServiceManager.notify("READY=1") } }
+            tasks.addTask { await metrics.run() }
             tasks.addTask { await stop.wait() }
             try await tasks.next()
             ServiceManager.notify("STOPPING=1")

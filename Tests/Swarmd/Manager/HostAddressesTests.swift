@@ -77,7 +77,8 @@ import Testing
 
     @Test func `the engine's option chooses the default`() throws {
         func option(_ arguments: String..., json: String = "") -> String? {
-            DefaultAdvertiseAddress.find(in: arguments) { path in Data((path == "/etc/docker/daemon.json" ? json : "").utf8) }
+            EngineOptions(arguments: arguments) { Data(($0 == "/etc/docker/daemon.json" ? json : "").utf8) }
+                .defaultAdvertiseAddress
         }
         #expect(option("dockerd", "--swarm-default-advertise-addr=eth1") == "eth1")
         #expect(option("dockerd", "--swarm-default-advertise-addr", "eth1", "--debug") == "eth1")

@@ -17,9 +17,11 @@ extension Overlay {
     ///   - engineSocket: the engine's own unix socket.
     ///   - file: the path for saved networks, such as `/var/lib/swarmd/networks.json`.
     ///   - tunnelKey: this node's key for encrypted networks, if it has one.
+    ///   - hostAddresses: returns the addresses without which this host is cut off.
     /// - Throws: an error if netlink is not available.
     public static func ofThisHost(
-        nodeID: String, engineSocket: String, file: String, tunnelKey: TunnelKey?, group: any EventLoopGroup, logger: Logger
+        nodeID: String, engineSocket: String, file: String, tunnelKey: TunnelKey?,
+        hostAddresses: @escaping @Sendable () -> [IPv4Address], group: any EventLoopGroup, logger: Logger
     ) throws -> Overlay {
         let links = try LinkLayer(nodeID: nodeID)
         let flows = try ConntrackConnection()
@@ -45,7 +47,7 @@ extension Overlay {
             encryption: EncryptionLayer(links: links, key: tunnelKey), layers: [links, balancing, names, fastPath],
             externalChanges: { monitor.changes { $0.needsRepair(ignoring: transactions) } },
             engine: EngineClient(socket: engineSocket, group: group), file: NetworksFile(path: file, logger: logger),
-            mtu: { await links.mtu(of: $0, in: $1) }, logger: logger)
+            mtu: { await links.mtu(of: $0, in: $1) }, hostAddresses: hostAddresses, logger: logger)
     }
 }
 

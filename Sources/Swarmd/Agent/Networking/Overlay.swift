@@ -33,6 +33,7 @@ public actor Overlay: DataPlane {
     private let engine: EngineClient
     private let file: NetworksFile
     private let mtu: @Sendable (NetworkAssignment, NodeNetworks) async -> Int
+    private let hostAddresses: @Sendable () -> [IPv4Address]
     private let logger: Logger
 
     private var networks = NodeNetworks()
@@ -44,6 +45,8 @@ public actor Overlay: DataPlane {
     private var failure: Failure?
     /// The reason why encrypted networks do not work.
     private var encryptionFailure: Failure?
+    /// The reasons why this node does not take part in some networks, by their IDs.
+    private var refusals: [String: String] = [:]
     /// The networks in the file.
     private var saved: NodeNetworks
     /// True if the engine may have networks that this node no longer needs.
@@ -65,10 +68,12 @@ public actor Overlay: DataPlane {
     ///   - encryption: needed for encrypted networks only. If it fails, the others still work.
     ///   - layers: in the order in which they are applied.
     ///   - externalChanges: signals that another program may have changed something.
+    ///   - hostAddresses: returns the addresses without which this host is cut off.
     init(
         encryption: (any NetworkLayer)? = nil, layers: [any NetworkLayer],
         externalChanges: @escaping @Sendable () -> AsyncStream<Void>, engine: EngineClient, file: NetworksFile,
-        mtu: @escaping @Sendable (NetworkAssignment, NodeNetworks) async -> Int, logger: Logger
+        mtu: @escaping @Sendable (NetworkAssignment, NodeNetworks) async -> Int,
+        hostAddresses: @escaping @Sendable () -> [IPv4Address] = { [] }, logger: Logger
     ) {
         self.encryption = encryption
         self.layers = layers
@@ -76,6 +81,7 @@ public actor Overlay: DataPlane {
         self.engine = engine
         self.file = file
         self.mtu = mtu
+        self.hostAddresses = hostAddresses
         self.logger = logger
         saved = file.load()
         networks = saved
@@ -141,7 +147,8 @@ public actor Overlay: DataPlane {
     }
 
     private func reconcile() async {
-        var desired = desired
+        refuseHidingNetworks()
+        var desired = desired.without { refusals[$0.id] != nil }
         await reconcileEncryption(desired)
         // After a temporary error, existing encrypted networks stay. No traffic leaves unencrypted.
         if encryptionFailure?.isLasting == true { desired = desired.unencrypted }
@@ -160,6 +167,20 @@ public actor Overlay: DataPlane {
             saved = networks
         }
         if mayHaveOrphans, !networks.networks.isEmpty { await removeOrphans() }
+    }
+
+    /// Keeps this node out of networks whose routes would cut it off. The manager that chose the subnet did not know the node.
+    private func refuseHidingNetworks() {
+        let needed = hostAddresses() + networks.peers.values.compactMap { IPv4Address($0.underlay) }
+        let known = refusals
+        refusals = networks.networks.compactMapValues { network in
+            guard ready[network.id] == nil, let subnet = IPv4Block(network.subnet),
+                let hidden = needed.filter(subnet.contains).min()
+            else { return nil }
+            return "network \(network.name) has the subnet \(subnet), which would cut this node off from \(hidden): "
+                + "create the network again with another --subnet"
+        }
+        for (id, reason) in refusals where known[id] == nil { logger.error("\(reason)") }
     }
 
     private func reconcileEncryption(_ desired: NodeNetworks) async {
@@ -208,6 +229,7 @@ public actor Overlay: DataPlane {
         for attachment in task.networks where attachment.localSpec == nil {
             guard var network = networks.networks[attachment.networkID] else { return nil }
             while ready[network.id] != network.address {
+                if let refusal = refusals[network.id] { throw InvalidTask(refusal) }
                 if network.isEncrypted, let encryptionFailure, encryptionFailure.failsTasks {
                     throw InvalidTask("cannot use encrypted network \(network.name): \(encryptionFailure.error)")
                 }

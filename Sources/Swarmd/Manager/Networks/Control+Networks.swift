@@ -131,7 +131,11 @@ extension Control {
                 && task.status.state <= .running && (task.isAttachment || living.contains(task.serviceID))
         }
         if let user = users.min(by: { $0.id < $1.id }) {
-            throw NetworkInUse(network, by: "task \(user.id)", isByContainer: user.isAttachment)
+            // Docker would remove the network, and the container could not start again.
+            let node = state.nodes[user.nodeID ?? ""]?.value.description.hostname ?? ""
+            let isStopped = user.isAttachment && user.status.container?.pid == 0
+            let advice = isStopped ? ": remove or disconnect the stopped container \(user.containerName ?? "") on \(node)" : ""
+            throw NetworkInUse(network, by: "task \(user.id)\(advice)", isByContainer: user.isAttachment)
         }
     }
 }

@@ -271,9 +271,12 @@ public struct NetworkChanges: Codable, Sendable, Equatable {
 
 extension NodeNetworks {
     /// Without the encrypted networks and everything in them.
-    public var unencrypted: NodeNetworks {
+    public var unencrypted: NodeNetworks { without(\.isEncrypted) }
+
+    /// Returns these networks without some of them, and everything in those.
+    public func without(_ isExcluded: (NetworkAssignment) -> Bool) -> NodeNetworks {
         var left = self
-        for network in networks.values where network.isEncrypted {
+        for network in networks.values where isExcluded(network) {
             left.networks[network.id] = nil
             left.peers = left.peers.filter { $0.key.network != network.id }
             left.endpoints = left.endpoints.filter { $0.key.network != network.id }

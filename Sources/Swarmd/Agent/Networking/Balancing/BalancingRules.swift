@@ -179,6 +179,8 @@ extension BalancingRules {
                     // Loopback addresses are routable on the bridge so that this node can reach published ports by them.
                     "ip daddr 127.0.0.0/8 drop",
                     "ip saddr 127.0.0.0/8 drop",
+                    // Services that only have the ingress network in common reach each other through their published ports alone.
+                    "ip saddr @exposed ip daddr @exposed counter drop",
                     // Traffic for this node itself uses virtual addresses. Original client addresses are outside the subnets.
                     "ether daddr != @bridges ip saddr @subnets ip daddr @subnets notrack",
                 ]),

@@ -37,6 +37,8 @@ struct RuleInput: Sendable {
     private var peers6: Set<IPAddress> = []
     /// Addresses of this node's containers that are in at least one network that is not internal.
     private var connected: Set<IPv4Address> = []
+    /// Addresses of all tasks in the ingress network.
+    private var exposed: [IPv4Address] = []
 
     /// Skips networks with invalid addresses.
     init(_ networks: NodeNetworks, nodeID: String) {
@@ -51,6 +53,7 @@ struct RuleInput: Sendable {
             let keeping = network.keepingClientAddresses(services[network.id] ?? [])
             for endpoint in endpoints[network.id] ?? [] {
                 guard let address = Self.address(of: endpoint) else { continue }
+                if network.isIngress { exposed.append(address) }
                 if endpoint.isReady { ready[endpoint.serviceID, default: []].append(address) }
                 if endpoint.nodeID == nodeID {
                     if endpoint.hasLocalNetworks != true { local.append(address) }
@@ -111,6 +114,7 @@ struct RuleInput: Sendable {
             // Frames for this node itself, not for a container.
             NamedSet("bridges", type: "ether_addr", elements: networks.map { "\(MACAddress(overlay: $0.address))" }),
             NamedSet("reachable", type: "ipv4_addr", elements: reachable.map { "\($0)" }),
+            NamedSet("exposed", type: "ipv4_addr", elements: exposed.map { "\($0)" }),
             NamedSet("internal", type: "ifname", elements: internals.map(\.quoted)),
             // Needed for internal networks only.
             NamedSet("connected", type: "ipv4_addr", elements: (internals.isEmpty ? [] : connected).map { "\($0)" }),

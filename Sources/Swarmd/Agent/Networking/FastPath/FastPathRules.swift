@@ -27,8 +27,12 @@ struct FastPathRules: Sendable, Equatable {
             if let tunnel = overlay.tunnel { indexes[tunnel.name] = found.tunnels[tunnel.name] }
             let local: [FilterText] = ports.map { "\($0.mac) : \"\(word: $0.name)\"" }
             let remote: [FilterText] =
-                overlay.tunnel.map { tunnel in overlay.remotes.map { "\($0.mac) : \"\(word: tunnel.name)\"" } } ?? []
-            table.add("containers-\(word: overlay.bridge)", from: ports.map(\.name), to: local + remote)
+                overlay.tunnel.map { tunnel in
+                    overlay.remotes.filter { !overlay.isolated.contains($0.mac) }.map { "\($0.mac) : \"\(word: tunnel.name)\"" }
+                } ?? []
+            table.add(
+                "containers-\(word: overlay.bridge)", from: ports.map(\.name),
+                to: (overlay.isolated.isEmpty ? local : []) + remote)
             // Frames from another node never go back to one, because two nodes that disagree about an address would loop them
             // forever.
             if let tunnel = overlay.tunnel { table.add("tunnel-\(word: overlay.bridge)", from: [tunnel.name], to: local) }

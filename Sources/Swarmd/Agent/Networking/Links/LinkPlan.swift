@@ -26,6 +26,8 @@ public struct LinkPlan: Sendable, Equatable {
         public var remotes: [RemoteEndpoint]
         /// MAC addresses of this node's containers.
         public var containers: Set<MACAddress>
+        /// MAC addresses of the containers, here and elsewhere, that other containers must not reach.
+        public var isolated: Set<MACAddress> = []
     }
 
     /// The VXLAN device that connects this node to the others.
@@ -143,6 +145,9 @@ extension LinkPlan.Overlay {
         owners[own] = nil
         for address in virtual { owners[address] = nil }
         containers = Set(owners.filter { $0.value.node == node }.map { MACAddress(overlay: $0.key) })
+        if network.isIngress {
+            isolated = Set(endpoints.flatMap(\.addresses).compactMap { IPv4Address(cidr: $0).map(MACAddress.init(overlay:)) })
+        }
         remotes = owners.sorted { $0.key < $1.key }.compactMap { address, owner in
             guard owner.node != node, let underlay = underlays[owner.node], underlay != local else { return nil }
             return LinkPlan.RemoteEndpoint(

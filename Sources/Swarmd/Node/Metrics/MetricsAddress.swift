@@ -1,0 +1,45 @@
+import IPAddresses
+
+/// The place at which the engine serves its metrics, and the rules that lead its clients to swarmd instead.
+struct MetricsAddress: Equatable {
+    /// Nil for all addresses of the node.
+    let host: IPAddress?
+    let port: UInt16
+
+    /// The address from which swarmd itself asks the engine.
+    static let exemptClient = "127.0.0.253"
+    /// Removes the rules, if there are any.
+    static let removal = "table inet swarmd-metrics\ndelete table inet swarmd-metrics\n"
+
+    /// Parses the engine's `metrics-addr`. Returns nil for a single IPv6 address, and for host names other than `localhost`.
+    init?(_ text: String) {
+        guard let colon = text.lastIndex(of: ":"), let port = UInt16(text[colon...].dropFirst()), port > 0 else { return nil }
+        let name = String(text[..<colon])
+        if ["", "0.0.0.0", "[::]"].contains(name) {
+            host = nil
+        } else if let address = IPv4Address(name == "localhost" ? "127.0.0.1" : name) {
+            host = IPAddress(address)
+        } else {
+            return nil
+        }
+        self.port = port
+    }
+
+    /// Returns rules of nft(8) that give connections to the engine's port to transparent sockets on the loopback interface.
+    ///
+    /// The packets do not change, so firewalls see the engine's port. If the sockets are gone, the engine gets them again.
+    func rules(toPort ipv4: Int, ipv6: Int?) -> String {
+        let match = "tcp dport \(port) " + (host.map { "ip daddr \($0)" } ?? "fib daddr type local")
+        let second = ipv6.flatMap { host == nil ? "meta nfproto ipv6 \(match) tproxy ip6 to [::1]:\($0)" : nil }
+        return Self.removal + """
+            table inet swarmd-metrics {
+                chain prerouting {
+                    type filter hook prerouting priority filter
+                    ip saddr != \(Self.exemptClient) \(match) tproxy ip to 127.0.0.1:\(ipv4)
+                    \(second ?? "")
+                }
+            }
+
+            """
+    }
+}

@@ -17,7 +17,7 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 # Test environments need root. Everything is built as the user.
 AS_ROOT = scripts/as-root
 
-.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
+.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
@@ -87,7 +87,7 @@ install: ## install the built programs and labs: PREFIX=/usr/local, DESTDIR=
 # same time: most tiers mostly wait.
 STAGE_COMPILE = lint-sources,test-compile
 STAGE_BUILD = test-build+test-packages,lint-generated+test-unit
-CHAIN_MACHINES = test-node-faults+test-lab+test-bed+test-network
+CHAIN_MACHINES = test-node-faults+test-lab+test-bed+test-network+test-differences
 CHAIN_SWARMS = test-node-services+test-node-swarm+test-hosts+test-computer-disk
 CHAIN_USERS = test-component+test-lab-faults+test-package+test-page+test-pytest
 STAGE_CLUSTERS = $(CHAIN_MACHINES),$(CHAIN_SWARMS),$(CHAIN_USERS)
@@ -219,8 +219,20 @@ robustness: export SWARMLAB_MINUTES = $(MINUTES)
 robustness: export SWARMLAB_SEED = $(SEED)
 robustness: test-node ## test swarmd with random clients and faults: MINUTES=60 sets the time, SEED=17 repeats a run's choices
 
+SEARCH = SWARMLAB_SWARMD=$(TESTED)/swarmd $(AS_ROOT) scripts/nodes-bed Tests/Differences/search.py
+
 differences: test-build ## search for differences from Docker's Swarm mode: MINUTES=60 sets the time, SEEDS='3 17' repeats sequences
-	SWARMLAB_SWARMD=$(TESTED)/swarmd $(AS_ROOT) scripts/nodes-bed Tests/Differences/search.py --minutes $(MINUTES) $(SEEDS)
+	$(SEARCH) --minutes $(MINUTES) $(SEEDS)
+
+differences-vm: test-build ## the same on virtual machines, for published ports and virtual addresses
+	$(SEARCH) --machines --shrink 0 --minutes $(MINUTES) $(SEEDS)
+
+test-differences: test-build ## compare a few fixed sequences with Docker's Swarm mode
+	$(SEARCH) --shrink 0 1 2
+
+test-clients: test-build ## run Compose, Traefik, Prometheus, Ansible and the newest docker client against both orchestrators
+	clients=$$(scripts/build/client-tools) && tools=$$(scripts/build/python-tools) && SWARMLAB_SWARMD=$(TESTED)/swarmd $(AS_ROOT) scripts/nodes-bed \
+		env CLIENTS="$$clients" "$$tools/pytest" -p no:cacheprovider --tb short -q Tests/Differences/test_clients.py
 
 # These labs need checkpoints, or modules that not every host's kernel has.
 VM_LABS = rewind encrypted-network routing-mesh hardware-faults

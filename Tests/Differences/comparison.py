@@ -94,6 +94,7 @@ class Comparison:
     ) -> tuple[tuple[Observation, ...], list[Difference]]:
         """Waits until both swarms are quiet and alike, or have been different for long enough."""
         start = changed = time.monotonic()
+        patience, limit = PATIENCE * self._swarms[0].slowness, LIMIT * self._swarms[0].slowness
         last: list[Facts] = []
         while True:
             time.sleep(0.25)
@@ -103,12 +104,12 @@ class Comparison:
                 facts = [dict(observation.facts) for observation in seen]
                 if facts != last or not all(observation.is_quiet for observation in seen):
                     last, changed = facts, now
-                    if now < start + LIMIT:
+                    if now < start + limit:
                         continue
                 with ThreadPoolExecutor(2) as threads:
                     list(threads.map(Observation.probe, seen))
             except UnavailableError as error:
-                if now > start + LIMIT:
+                if now > start + limit:
                     return (), [Difference("a swarm does not answer", str(error), "")]
                 continue
             for side, observation in enumerate(seen):
@@ -116,7 +117,7 @@ class Comparison:
             differences = compare(seen[0].facts, seen[1].facts)
             passing = [found for found in differences if self._is_new(found, known) and not found.path.startswith("command")]
             parted = [found for found in differences if found.parts_swarms]
-            if parted or not passing or now > min(changed + PATIENCE, start + LIMIT):
+            if parted or not passing or now > min(changed + patience, start + limit):
                 return seen, parted or differences
 
     def _is_new(self, difference: Difference, known: set[str]) -> bool:

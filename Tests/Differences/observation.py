@@ -8,8 +8,8 @@ from collections import Counter, defaultdict
 from typing import Any
 from urllib.parse import quote
 
-from probes import Inside
-from swarm import ROLES, Swarm, UnavailableError
+from probes import Inside, accepts
+from swarm import ROLES, Swarm, UnavailableError, VirtualSwarm
 
 # The values at each path, such as `service s1 Spec.Mode.Replicated.Replicas`. The tasks of a service share their paths.
 Facts = dict[str, set[str]]
@@ -143,17 +143,38 @@ class Observation:
     def probe(self) -> None:
         """Adds what the programs in containers see, and the users' firewall. It takes longer than all the rest."""
         running = [(role, container) for role, container in self._containers if container["State"]["Running"]]
-        owners = {
-            endpoint["IPAddress"]: f"{owner(container)}@{network}"
-            for _, container in running
-            for network, endpoint in container["NetworkSettings"]["Networks"].items()
-            if self._is_overlay(network)
-        }
         virtual = {
             place["Addr"].split("/")[0]: f"vip of {service['Spec']['Name']}@{self._names.get(place['NetworkID'])}"
             for service in self._services
             for place in service["Endpoint"].get("VirtualIPs", [])
             if "Addr" in place
+        }
+        if isinstance(self._swarm, VirtualSwarm):
+            self._add_traffic(running, virtual)
+        else:
+            self._add_insides(running, virtual)
+        rules = self._swarm.run("worker", "iptables -S DOCKER-USER").output.splitlines()
+        self._add("worker DOCKER-USER", [rule for rule in rules if not rule.endswith("-j RETURN")])
+
+    def _add_traffic(self, running: list[tuple[str, Any]], virtual: dict[str, str]) -> None:
+        """Adds the published ports that answer this computer, and the virtual addresses that answer each container."""
+        for service in self._services:
+            for port in service["Endpoint"].get("Ports", []):
+                if port["Protocol"] == "tcp" and port["PublishMode"] == "ingress" and "PublishedPort" in port:
+                    answering = [role for role in ROLES if accepts(self._swarm.addresses[role], port["PublishedPort"])]
+                    self._add(f"port {port['TargetPort']} of {service['Spec']['Name']} answers at", answering)
+        addresses = " ".join(address for address, name in virtual.items() if not name.endswith("@ingress"))
+        for name, (role, container) in {owner(container): (role, container) for role, container in running}.items():
+            connect = f'nsenter -t {container["State"]["Pid"]} -n timeout 5 bash -c "</dev/tcp/$address/80" 2>/dev/null'
+            answering = self._swarm.run(role, f"for address in {addresses}; do {connect} && echo $address; done").output.split()
+            self._add(f"inside {name} connects to", sorted(virtual[address] for address in answering if address in virtual))
+
+    def _add_insides(self, running: list[tuple[str, Any]], virtual: dict[str, str]) -> None:
+        owners = {
+            endpoint["IPAddress"]: f"{owner(container)}@{network}"
+            for _, container in running
+            for network, endpoint in container["NetworkSettings"]["Networks"].items()
+            if self._is_overlay(network)
         }
         services = [service["Spec"]["Name"] for service in self._services]
         names = [*services, *(f"tasks.{name}" for name in services), "db", "web", "box", "c1", "c2"]
@@ -170,11 +191,11 @@ class Observation:
                     continue
                 for asked, addresses in inside.resolve(names).items():
                     self._add(f"inside {name} resolves {asked}", sorted((owners | virtual).get(a, "other") for a in addresses))
-                self._add(f"inside {name} reaches", sorted({owners[address] for address in inside.reaches(owners)}))
+                # Docker also keeps a task from its own address in the ingress network.
+                others = owners.keys() - {networks.get("ingress", {}).get("IPAddress")}
+                self._add(f"inside {name} reaches", sorted({owners[address] for address in inside.reaches(others)}))
             except OSError as error:
                 raise UnavailableError(f"container {name}: {error}") from error
-        rules = self._swarm.run("worker", "iptables -S DOCKER-USER").output.splitlines()
-        self._add("worker DOCKER-USER", [rule for rule in rules if not rule.endswith("-j RETURN")])
 
     def _add_files(self, name: str, inside: Inside) -> None:
         self._add(f"inside {name} environment", inside.environment())

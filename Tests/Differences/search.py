@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from comparison import Comparison, Difference, intended
 from options import Options
 from steps import Step, Typist
-from swarm import Swarm
+from swarm import Swarm, VirtualSwarm
 
 
 def simpler(steps: list[Step], difference: Difference) -> Iterator[list[Step]]:
@@ -53,10 +53,12 @@ def main() -> int:
     parser.add_argument("--length", type=int, default=16, help="steps of a sequence")
     parser.add_argument("--shrink", type=float, default=120, metavar="SECONDS", help="time for shortening a sequence")
     parser.add_argument("--control", action="store_true", help="compare Docker with itself: every finding is a defect of this search")
+    parser.add_argument("--machines", action="store_true", help="use virtual machines, and compare published ports and virtual addresses")
     arguments = parser.parse_args()
     accepted = [] if arguments.control else intended()
+    kind = VirtualSwarm if arguments.machines else Swarm
     with ThreadPoolExecutor(2) as threads:
-        ours, dockers = threads.map(lambda first: Swarm(first, uses_engine=first == 3 or arguments.control), (1, 3))
+        ours, dockers = threads.map(lambda first: kind(first, uses_engine=first == 3 or arguments.control), (1, 3))
     comparison = Comparison(ours, dockers, accepted)
     options = Options(lambda command: dockers.require("manager", f"docker {command} --help"))
 

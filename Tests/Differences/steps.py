@@ -10,8 +10,8 @@ from dataclasses import dataclass, replace
 from options import Options, forms
 from swarm import ROLES
 
-# A program that logs a line, and ends at once when it is told to.
-SERVER = ["sh", "-c", 'trap "exit 0" TERM; echo up; sleep 1d & wait']
+# A program that logs a line, listens on port 80, and ends at once when it is told to.
+SERVER = ["sh", "-c", 'trap "exit 0" TERM; echo up; httpd 2>/dev/null; sleep 1d & wait']
 NAMES = re.compile(r"\b(?:[nscxk][1-3]|st)\b")
 SERVICES, NETWORKS, CONTAINERS = ["s1", "s2"], ["n1", "n2"], ["c1", "c2"]
 
@@ -111,7 +111,7 @@ class Typist:
         name = self._new(SERVICES)
         network = self._old(NETWORKS)
         usual: tuple[str, ...] = self._random.choice([(), (f"--network {network}",), (f"--network name={network},alias=db",)])
-        usual += self._maybe(0.3, "mode") + ("--update-monitor 1s", "--rollback-monitor 1s")
+        usual += self._maybe(0.3, "mode") + self._maybe(0.4, "publish") + ("--update-monitor 1s", "--rollback-monitor 1s")
         options = self._some("service create", 4, usual)
         program = ["echo", "done"] if any(option.endswith("-job'") for option in options) else SERVER
         return Step("manager", f"docker service create -d --name {name}", options, f"busybox {shlex.join(program)}")

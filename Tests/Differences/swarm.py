@@ -3,8 +3,11 @@
 import http.client
 import json
 import os
+import shlex
 import socket
+import ssl
 import subprocess
+from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -14,6 +17,8 @@ ROLES = ("manager", "worker")
 RESET = """
 docker swarm leave --force; docker ps -aq | xargs -r docker rm -f
 docker network ls -q --filter type=custom | xargs -r docker network rm; docker volume prune -af
+# Swarm mode can leave a network behind that only a restart removes.
+docker network ls -q --filter type=custom | grep -q . && systemctl restart docker
 iptables -F DOCKER-USER; true
 """
 
@@ -29,21 +34,38 @@ class Result:
 
 
 class Swarm:
-    """Two machines, whose host names are their roles."""
+    """Two light machines, whose host names are their roles."""
+
+    #: The factor by which waits are longer than on light machines.
+    slowness = 1
 
     def __init__(self, first: int, *, uses_engine: bool) -> None:
         self.machines = {role: f"node-{first + index}" for index, role in enumerate(ROLES)}
         self.addresses = {role: f"10.77.0.{10 + first + index}" for index, role in enumerate(ROLES)}
-        subprocess.run(["renew", *(["--engine"] if uses_engine else []), *self.machines.values()], check=True)
+        self._create(uses_engine)
         for role in ROLES:
-            self.require(role, f"hostname {role} && docker pull -q busybox")
+            self.require(role, f"echo 127.0.1.1 {role} >>/etc/hosts && hostname {role} && docker pull -q busybox")
+
+    def _create(self, uses_engine: bool) -> None:
+        subprocess.run(["renew", *(["--engine"] if uses_engine else []), *self.machines.values()], check=True)
+
+    def _command(self, role: str, words: list[str]) -> list[str]:
+        """Returns the command line that runs a program as root of a machine."""
+        return ["on", self.machines[role], *words]
+
+    def _connection(self, role: str) -> http.client.HTTPConnection:
+        connection = http.client.HTTPConnection("engine")
+        connection.sock = socket.socket(socket.AF_UNIX)
+        connection.sock.settimeout(30)
+        connection.sock.connect(str(self.root(role) / "run/docker.sock"))
+        return connection
 
     def root(self, role: str) -> Path:
         return Path(os.environ["NODES"], self.machines[role])
 
     def run(self, role: str, line: str) -> Result:
         """Runs a shell command, and returns its output and errors together."""
-        command = ["on", self.machines[role], "timeout", "60", "sh", "-c", line]
+        command = self._command(role, ["timeout", str(60 * self.slowness), "sh", "-c", line])
         done = subprocess.run(command, check=False, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         return Result(done.returncode, done.stdout.decode(errors="replace"))
 
@@ -55,18 +77,13 @@ class Swarm:
 
     def get(self, role: str, path: str) -> Any:
         """Returns a response of the Engine API. Lines of JSON, as events have, become a list."""
-        connection = http.client.HTTPConnection("engine")
         try:
-            connection.sock = socket.socket(socket.AF_UNIX)
-            connection.sock.settimeout(30)
-            connection.sock.connect(str(self.root(role) / "run/docker.sock"))
-            connection.request("GET", path)
-            response = connection.getresponse()
-            body = response.read()
+            with closing(self._connection(role)) as connection:
+                connection.request("GET", path)
+                response = connection.getresponse()
+                body = response.read()
         except (OSError, http.client.HTTPException) as error:
             raise UnavailableError(f"{role}: GET {path}: {error}") from error
-        finally:
-            connection.close()
         if response.status != 200:
             raise UnavailableError(f"{role}: GET {path}: {body.decode().strip()}")
         return [json.loads(line) for line in body.splitlines()] if path.startswith("/events") else json.loads(body)
@@ -78,3 +95,30 @@ class Swarm:
         self.require("manager", f"docker swarm init --advertise-addr {self.addresses['manager']}")
         token = self.require("manager", "docker swarm join-token -q worker").strip()
         self.require("worker", f"docker swarm join --token {token} {self.addresses['manager']}:2377")
+
+
+class VirtualSwarm(Swarm):
+    """Two virtual machines. Only on these, Docker's Swarm mode has published ports and virtual addresses."""
+
+    slowness = 5
+
+    def _create(self, uses_engine: bool) -> None:
+        orchestrator = "engine" if uses_engine else "swarmd"
+        for role in ROLES:
+            command = ["machine", "create", "--orchestrator", orchestrator, "--ip", self.addresses[role], self.machines[role]]
+            subprocess.run(command, check=True, env=os.environ | {"MACHINE_LIGHT": "0"}, stdout=subprocess.DEVNULL)
+
+    def _folder(self, role: str) -> Path:
+        return Path(os.environ["MACHINE_STORAGE_PATH"], "machines", self.machines[role])
+
+    def _command(self, role: str, words: list[str]) -> list[str]:
+        folder = self._folder(role)
+        settings = ["StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=quiet", f"IdentityFile={folder}/id_rsa"]
+        settings += ["ControlMaster=auto", "ControlPersist=600", f"ControlPath={folder}/differences"]
+        return ["ssh", "-F", "none", *(f"-o{setting}" for setting in settings), f"docker@{self.addresses[role]}", "sudo", shlex.join(words)]
+
+    def _connection(self, role: str) -> http.client.HTTPConnection:
+        folder = self._folder(role)
+        context = ssl.create_default_context(cafile=folder / "ca.pem")
+        context.load_cert_chain(folder / "cert.pem", folder / "key.pem")
+        return http.client.HTTPSConnection(self.addresses[role], 2376, timeout=120, context=context)

@@ -156,6 +156,7 @@ def test_students_go_on_after_their_host_has_failed(tmp_path: Path) -> None:
         time.sleep(2)
     assert "has ended" in lab("class", "down")
     assert "lesson" not in lab("--host", "root@big1", "ls")
+    assert on_host("big1", "find $MACHINE_STORAGE_PATH/instances -path '*/lesson-0*'") == ""
 
 
 PROGRAMS = Path(__file__).resolve().parents[2] / "bin"

@@ -61,17 +61,37 @@ public struct ClassPlan: Codable, Sendable, Equatable {
         return String((0..<length).map { _ in characters[Int.random(in: 0..<characters.count, using: &random)] })
     }
 
-    /// Adds students until all of `names` are there. Those who are there keep their keys and labs.
+    /// Returns those of `names` who have no place yet. An empty name stands for anybody.
+    public func newcomers(among names: [String]) -> [String] {
+        if isNamed(by: names) { return Array(names.dropFirst(students.count)) }
+        var unclaimed = students.map { Self.identity(of: $0.name) }
+        let named = names.filter { name in
+            guard !name.isEmpty else { return false }
+            guard let index = unclaimed.firstIndex(of: Self.identity(of: name)) else { return true }
+            unclaimed.remove(at: index)
+            return false
+        }
+        return named + Array(repeating: "", count: max(names.count(where: \.isEmpty) - unclaimed.count, 0))
+    }
+
+    /// Returns true if a list names all places of a class that only has numbers.
+    private func isNamed(by names: [String]) -> Bool { students.allSatisfy(\.name.isEmpty) && names.count >= students.count }
+
+    /// Lists differ in letter case, spaces, and the order of a name's parts.
+    private static func identity(of name: String) -> [String] {
+        name.lowercased().split { $0.isWhitespace || $0 == "," }.map(String.init).sorted()
+    }
+
+    /// Adds students until all of `names` are there. Those who are there keep their keys and labs, whatever their place in the list.
     ///
     /// - Parameter host: chooses the host of a new student.
     public mutating func add(_ names: [String], host: (ClassPlan) throws -> String) rethrows {
-        for (index, name) in names.enumerated() {
-            if index < students.count {
-                if !name.isEmpty { students[index].name = name }
-            } else {
-                let number = (students.last?.number ?? 0) + 1
-                students.append(Student(number: number, name: name, key: Self.key(), host: try host(self)))
-            }
+        let new = newcomers(among: names)
+        if isNamed(by: names) {
+            for index in students.indices { students[index].name = names[index] }
+        }
+        for name in new {
+            students.append(Student(number: (students.last?.number ?? 0) + 1, name: name, key: Self.key(), host: try host(self)))
         }
     }
 

@@ -33,7 +33,7 @@ package struct ClassStart {
             let name = addresses.isEmpty ? await publicName(of: host, certificate: plan.certificate) : addresses[index]
             plan.hosts[index].publicName = name
         }
-        try checkRoom(for: names.count, plan, rooms)
+        try checkRoom(for: plan.newcomers(among: names).count, rooms)
         var load: [String: Int] = [:]
         try plan.add(names) { _ in try HostCapacity.take(from: rooms, load: &load) }
         plan.isEnding = false
@@ -94,8 +94,7 @@ package struct ClassStart {
         return await connected.publicName(certificate: certificate) ?? host.publicName
     }
 
-    private func checkRoom(for count: Int, _ plan: ClassPlan, _ rooms: [HostCapacity]) throws {
-        let new = count - plan.students.count
+    private func checkRoom(for new: Int, _ rooms: [HostCapacity]) throws {
         guard new > 0 else { return }
         for room in rooms { director.trainer.tell("\(room.host) has room for \(room.students) students") }
         let total = rooms.reduce(0) { $0 + $1.students }
@@ -117,6 +116,7 @@ package struct ClassStart {
                 if let publicName, report.status?.address.contains(publicName) != true, SuspendingClock.now < deadline {
                     continue
                 }
+                if report.status?.address.isEmpty == true, SuspendingClock.now < deadline { continue }
                 for seat in report.status?.seats ?? [] where known[seat.number] != seat.phase {
                     guard
                         let student = director.plan.students.first(where: { $0.number == seat.number && $0.host == report.host })

@@ -17,11 +17,21 @@ struct ClassPlanTests {
     @Test func `students keep their keys when others come`() {
         var plan = plan()
         let before = plan.students
-        plan.add(["", "Robert", "carla", "dora"]) { _ in "big2" }
-        #expect(plan.students.map(\.key).prefix(3) == before.map(\.key)[...])
-        #expect(plan.students.map(\.name) == ["anna", "Robert", "carla", "dora"])
+        plan.add(["dora", "Carla ", "bob"]) { _ in "big2" }
+        #expect(plan.students.prefix(3) == before[...])
+        #expect(plan.students.map(\.name) == ["anna", "bob", "carla", "dora"])
         #expect(plan.students.map(\.number) == [1, 2, 3, 4])
         #expect(Set(plan.students.map(\.key)).count == 4)
+        #expect(plan.newcomers(among: ["bob", "bob"]) == ["bob"])
+        #expect(plan.newcomers(among: Array(repeating: "", count: 5)) == [""])
+    }
+
+    @Test func `only a whole list names the places of a class without names`() {
+        var plan = ClassPlan(name: "swarm", lab: "/labs/x.yaml", language: "en", port: 8443)
+        plan.add(["", ""]) { _ in "big" }
+        #expect(plan.newcomers(among: ["dora"]) == ["dora"])
+        plan.add(["anna", "bob", "carla"]) { _ in "big" }
+        #expect(plan.students.map(\.name) == ["anna", "bob", "carla"])
     }
 
     @Test func `each host knows its own students, and where the others are`() {
@@ -68,6 +78,22 @@ struct ClassPlanTests {
         #expect(load["small", default: 0] > 0 && load["large", default: 0] > load["small", default: 0])
     }
 
+    @Test(arguments: [
+        ("a.csv", Data("Name;Vorname;E-Mail\r\nMüller;Zoë;z@example.test\r\nBob;;\r\n".utf8), ["Müller Zoë", "Bob"]),
+        ("a.csv", Data("sep=,\nNr,Prénom,Group\n1,\"Zoë, Z.\",blue\n".utf8), ["Zoë, Z."]),
+        ("a.txt", Data("1\tZoë\tz@example.test\n2\tBob\tb@example.test".utf8), ["Zoë", "Bob"]),
+        ("a,b.txt", Data("Müller, Zoë\nBob".utf8), ["Müller, Zoë", "Bob"]),
+        ("a.txt", Data([0x5A, 0x6F, 0xEB, 0x0D, 0x0A, 0x42, 0x6F, 0x62]), ["Zoë", "Bob"]),
+        ("a.txt", Data("anna;bob;carla".utf8), ["anna", "bob", "carla"]),
+    ])
+    func `lists from spreadsheets are read`(name: String, content: Data, students: [String]) throws {
+        let folder = TestFolder.path()
+        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(at: folder) }
+        try content.write(to: folder.appending(path: name))
+        #expect(try StudentNames.read(folder.appending(path: name).path) == students)
+    }
+
     @Test func `names come from a number, a list or a file`() throws {
         #expect(try StudentNames.read("3") == ["", "", ""])
         #expect(try StudentNames.read("anna, bob ,") == ["anna", "bob"])
@@ -75,6 +101,8 @@ struct ClassPlanTests {
         defer { try? FileManager.default.removeItem(at: file) }
         try Data("\u{FEFF}Anna Müller\r\n\r\n \"Bob\" \r\n".utf8).write(to: file)
         #expect(try StudentNames.read(file.path) == ["Anna Müller", "Bob"])
+        #expect(try StudentNames.read("anna;bob") == ["anna", "bob"])
+        #expect(throws: LabError.self) { try StudentNames.read("studnets.txt") }
         #expect(throws: LabError.self) { try StudentNames.read("0") }
         #expect(throws: LabError.self) { try StudentNames.read(",") }
     }

@@ -8,6 +8,7 @@ description:
   fr: Réunir plusieurs moteurs en un seul hôte Docker avec le Swarm classique et Consul.
 
 standIns: true
+strict: true
 defaults:
   role: none
   driver: virtualbox

@@ -6,6 +6,7 @@ name: encrypted-network
 description: An encrypted overlay network between two machines, checked with packet counters.
 
 standIns: true
+strict: true
 orchestrator: swarmd
 defaults: {memory: 768}
 managers: 1
@@ -235,8 +236,7 @@ steps:
   - name: recreate the ingress network with encryption
     on: manager-1
     run: |
-      set -e
-      yes | docker network rm ingress
+      echo y | docker network rm ingress
       docker network create --driver overlay --ingress --opt encrypted mesh
     expect:
       stdout: {pattern: '^[a-z0-9]{25}$'}
@@ -262,9 +262,8 @@ steps:
   - name: recreate the ingress network without encryption
     on: manager-1
     run: |
-      set -e
       docker service rm web
-      yes | docker network rm mesh
+      echo y | docker network rm mesh
       docker network create --driver overlay --ingress ingress
     expect:
       stdout: {pattern: '^[a-z0-9]{25}$'}

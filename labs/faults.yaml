@@ -8,6 +8,7 @@ description:
   fr: Isoler, figer et tuer les machines d'un swarm, et voir ce qui fonctionne encore.
 
 standIns: true
+strict: true
 defaults: {memory: 768}
 managers: 3
 workers: 1

@@ -6,6 +6,7 @@ name: hardware-faults
 description: Slow connections, slow and full disks, and a wrong clock in a swarm of virtual machines.
 
 standIns: true
+strict: true
 defaults: {memory: 768}
 managers: 1
 workers: 1
@@ -50,7 +51,7 @@ steps:
 
   - name: nothing more fits on it
     on: worker-1
-    run: head -c 50M /dev/zero > large; status=$?; rm large; exit $status
+    run: trap 'rm large' EXIT; head -c 50M /dev/zero > large
     expect: {exit: nonzero, stderr: {contains: No space left on device}}
 
   - name: the service still answers

@@ -6,6 +6,7 @@ name: rewind
 description: Break a swarm beyond repair, rewind it to a checkpoint, and suspend and resume the lab.
 
 standIns: true
+strict: true
 defaults: {memory: 768}
 managers: {count: 3, names: "m{n}"}
 
@@ -33,7 +34,8 @@ steps:
     on: host
     run: &ask-every-node |
       for address in ${machine.m1.ip} ${machine.m2.ip} ${machine.m3.ip}; do
-        curl --fail --silent --show-error --max-time 10 http://$address/ && echo
+        curl --fail --silent --show-error --max-time 10 http://$address/
+        echo
       done
     until: {within: 3m, every: 5s}
     expect: &three-answers

@@ -8,6 +8,7 @@ description:
   fr: Rôles, services et tâches, un réseau overlay et un worker qui tombe en panne.
 
 standIns: true
+strict: true
 defaults:
   role: none
   memory: 768

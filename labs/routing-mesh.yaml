@@ -6,6 +6,7 @@ name: routing-mesh
 description: Published ports answer on every node, even during updates and failures.
 
 standIns: true
+strict: true
 orchestrator: swarmd
 defaults: {memory: 768}
 managers: 3
@@ -18,7 +19,6 @@ steps:
   - name: create the services
     on: manager-1
     run: |
-      set -e
       docker service create --detach --name web --replicas 2 --publish 8080:80 --network name=front,alias=www \
         --update-order start-first --update-monitor 2s --stop-grace-period 5s \
         --health-cmd 'wget -q -O /dev/null http://127.0.0.1/' --health-start-period 5m --health-interval 15s --health-timeout 1m whoami

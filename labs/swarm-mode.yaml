@@ -8,6 +8,7 @@ description:
   fr: docker info avant et après docker swarm init, une stack et un secret.
 
 standIns: true
+strict: true
 machines:
   manager:
     role: none

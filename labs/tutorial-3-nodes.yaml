@@ -8,6 +8,7 @@ description:
   fr: Former un swarm de trois machines et y lancer un service web en cinq exemplaires.
 
 standIns: true
+strict: true
 defaults:
   role: none          # the steps form the swarm
   driver: virtualbox

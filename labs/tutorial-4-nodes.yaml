@@ -8,6 +8,7 @@ description:
   fr: Créer quatre machines avec docker-machine et en faire un swarm depuis son propre ordinateur.
 
 standIns: true
+strict: true
 defaults:
   role: none
   driver: virtualbox

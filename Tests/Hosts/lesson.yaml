@@ -1,4 +1,5 @@
 name: lesson
+strict: true
 machines:
   one: none
 steps:

@@ -1,4 +1,5 @@
 name: page-class
+strict: true
 machines:
   one: none
 steps:

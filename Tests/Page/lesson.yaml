@@ -1,4 +1,5 @@
 name: page-lesson
+strict: true
 description: {en: Exercises for the tests of the page., fr: Des exercices pour les tests de la page.}
 managers: 1
 workers: 1

@@ -2,7 +2,6 @@ import Foundation
 import LabCore
 import LabFile
 import MachineCore
-import Synchronization
 
 /// The machines of a student, whose programs may print without end. The labs of all students share the memory of one process.
 struct StudentFleet: Fleet {
@@ -13,51 +12,18 @@ struct StudentFleet: Fleet {
     func run(
         _ command: String, on name: String, input: Data?, timeout: Duration, output: @escaping OutputHandler
     ) async throws -> CommandResult {
-        try await bounded(output) { try await fleet.run(command, on: name, input: input, timeout: timeout, output: $0) }
+        try await OutputLimit(bytes: limit).run(output) {
+            try await fleet.run(command, on: name, input: input, timeout: timeout, output: $0)
+        }
     }
 
     func runOnHost(
         _ command: String, directory: URL, environment: [String: String], input: Data?, timeout: Duration,
         output: @escaping OutputHandler
     ) async throws -> CommandResult {
-        try await bounded(output) {
+        try await OutputLimit(bytes: limit).run(output) {
             try await fleet.runOnHost(
                 command, directory: directory, environment: environment, input: input, timeout: timeout, output: $0)
-        }
-    }
-
-    /// Ends a command that prints too much.
-    private func bounded(
-        _ output: @escaping OutputHandler, _ body: @escaping @Sendable (@escaping OutputHandler) async throws -> CommandResult
-    ) async throws -> CommandResult {
-        let (rest, tooMuch) = (Counter(limit), LabError("the command printed more than \(limit) bytes"))
-        let (excess, end) = AsyncStream<Void>.makeStream()
-        return try await withThrowingTaskGroup(of: CommandResult.self) { group in
-            group.addTask {
-                try await body { stream, data in
-                    if rest.subtract(data.count) { output(stream, data) } else { end.yield() }
-                }
-            }
-            group.addTask {
-                for await _ in excess { throw tooMuch }
-                throw CancellationError()
-            }
-            defer { group.cancelAll() }
-            guard let result = try await group.next(), rest.subtract(0) else { throw tooMuch }
-            return result
-        }
-    }
-
-    private final class Counter: Sendable {
-        private let rest: Mutex<Int>
-        init(_ count: Int) { rest = Mutex(count) }
-
-        /// - Returns: false when nothing remains.
-        func subtract(_ count: Int) -> Bool {
-            rest.withLock {
-                $0 -= count
-                return $0 >= 0
-            }
         }
     }
 
@@ -88,7 +54,9 @@ struct StudentFleet: Fleet {
     }
     func hostEnvironment(with variables: [String: String]) -> [String: String] { fleet.hostEnvironment(with: variables) }
     func standInNotice(for order: ImageOrder) async -> String? { await fleet.standInNotice(for: order) }
-    func loadImages(_ archive: URL) async throws -> [LoadedImage] { try await fleet.loadImages(archive) }
+    func loadImages(_ archive: URL, for lab: String?) async throws -> [LoadedImage] {
+        try await fleet.loadImages(archive, for: lab)
+    }
     func directAddresses() async -> [String] { await fleet.directAddresses() }
     func environment(of name: String) async throws -> [String: String] { try await fleet.environment(of: name) }
     var dockerConfiguration: URL? { fleet.dockerConfiguration }

@@ -44,7 +44,7 @@ struct LabOptions: ParsableArguments {
                 ? FileManager.default.homeDirectoryForCurrentUser.appending(path: ".docker/machine") : URL(filePath: set))
     }
 
-    private var machineStore: MachineStore { chosenInstance.map(ownStore.instance) ?? ownStore }
+    var machineStore: MachineStore { chosenInstance.map(ownStore.instance) ?? ownStore }
 
     var store: LabStore { store(of: chosenInstance) }
 

@@ -142,7 +142,8 @@ struct LabCommand: AsyncParsableCommand {
             """,
         version: Swarmlab.version,
         subcommands: [
-            Learn.self, Open.self, Try.self, Load.self, Pull.self, Validate.self, Up.self, Run.self, Down.self, Status.self,
+            Learn.self, Open.self, Try.self, Deploy.self, Wait.self, Load.self, Pull.self, Validate.self, Up.self, Run.self,
+            Down.self, Status.self,
             List.self, Suspend.self, Resume.self, CreateCheckpoint.self, Rewind.self, ListCheckpoints.self, SSH.self, Exec.self,
             Env.self, FaultCommand.self, Heal.self, SSHConfiguration.self, PrintInventory.self, Promote.self, Demote.self,
             Logs.self,

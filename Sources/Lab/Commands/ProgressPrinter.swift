@@ -20,6 +20,7 @@ final class ProgressPrinter: Sendable {
     private let stream: CommandContext.Stream
     /// Captured at the start, because events arrive from any task.
     private let write = CommandContext.current.write
+    private let environment = CommandContext.current.environment
 
     /// - Parameter file: the lab file, shown with failed steps.
     init(file: String, stream: CommandContext.Stream = .output) {
@@ -86,7 +87,7 @@ final class ProgressPrinter: Sendable {
         isTerminal ? draw(lines, &state) : lines.forEach(print)
     }
 
-    private func print(_ line: String) { write(stream, Data((line + "\n").utf8)) }
+    private func print(_ line: String) { write(stream, Data((Terminal.inert(line, environment: environment) + "\n").utf8)) }
 
     private func draw(_ lines: [String], _ state: inout State) {
         var text = state.drawn > 0 ? "\u{1B}[\(state.drawn)F\u{1B}[J" : ""
@@ -118,7 +119,7 @@ final class ProgressPrinter: Sendable {
 
     private func lines(_ result: StepResult, _ count: Int) -> [String] {
         let tries = result.tries > 1 ? ", \(result.tries) tries" : ""
-        let head = "\(result.number)/\(count)  \(result.name)"
+        let head = "\(result.number)/\(count)  \(result.name.printableLine)"
         let time = Colour.grey("(\(result.duration.brief)\(tries))")
         switch result.verdict {
         case .passed: return ["\(Colour.green("ok"))    \(head)  \(time)"]

@@ -23,9 +23,15 @@ enum Terminal {
     static func write(_ text: String, to stream: CommandContext.Stream) { CommandContext.current.write(stream, Data(text.utf8)) }
 
     /// Prints a text without control characters, which could come from a machine.
-    static func print(_ text: String) { write(text.printable + "\n", to: .output) }
+    static func print(_ text: String) { write(inert(text.printable) + "\n", to: .output) }
 
-    static func printError(_ text: String) { write("lab: \(text.printable)\n", to: .errors) }
+    static func printError(_ text: String) { write(inert("lab: \(text.printable)\n"), to: .errors) }
+
+    /// Returns a text in which a runner of GitHub Actions finds no commands, if this program runs there.
+    static func inert(_ text: String, environment: [String: String] = CommandContext.current.environment) -> String {
+        guard environment["GITHUB_ACTIONS"] == "true" else { return text }
+        return text.replacing("##[", with: "## [").replacing(#/(?m)^(\h*):(?=:)/#) { "\($0.1): " }
+    }
 
     /// Returns a handler that prints each line of output behind the name of its machine.
     static func linePrinter(for machines: [String]) -> @Sendable (String, Processes.OutputStream, String) -> Void {

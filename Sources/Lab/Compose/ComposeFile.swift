@@ -2,7 +2,7 @@ import Foundation
 import LabFile
 import Yams
 
-/// One Compose file, with its anchors and variables replaced.
+/// One document of a Compose file, with its anchors and variables replaced.
 struct ComposeFile {
     private(set) var root = ComposeValue.null
     /// The keys with the tag `!reset` or `!override`, whose values in earlier files do not count.
@@ -10,17 +10,22 @@ struct ComposeFile {
     private(set) var variables: ComposeVariables
     private let url: URL
 
-    /// - Throws: ``LabError`` with the line of the mistake.
-    init(_ url: URL, variables: ComposeVariables) throws {
+    private init(_ node: Node, of url: URL, variables: ComposeVariables) throws {
         self.url = url
         self.variables = variables
-        guard let node = try Self.parse(url) else { return }
         guard case .mapping = node else { throw LabError("\(url.path) is no Compose file: it has no \"services\"") }
         root = try value(of: node, at: [])
     }
 
+    /// Reads the documents of a file. Later ones override earlier ones.
+    ///
+    /// - Throws: ``LabError`` with the line of the mistake.
+    static func documents(of url: URL, variables: ComposeVariables) throws -> [ComposeFile] {
+        try parse(url).map { try ComposeFile($0, of: url, variables: variables) }
+    }
+
     /// Reads the key `name` alone, because the rest of the file can refer to it.
-    static func name(in url: URL) throws -> String? { try parse(url)?.mapping?["name"]?.string }
+    static func name(in url: URL) throws -> String? { try parse(url).compactMap { $0.mapping?["name"]?.string }.last }
 
     /// Reads a file that belongs to a project, with line feeds as line ends.
     static func text(of url: URL) throws -> String {
@@ -29,10 +34,15 @@ struct ComposeFile {
         return String(try TopologyReader.text(of: url).trimmingPrefix("\u{FEFF}").map { $0 == "\r\n" || $0 == "\r" ? "\n" : $0 })
     }
 
-    private static func parse(_ url: URL) throws -> Node? {
+    private static func parse(_ url: URL) throws -> [Node] {
         let text = try text(of: url)
         if let problem = YAMLLimits.problem(in: text) { throw LabError("\(url.path):\(problem.line): \(problem.message)") }
-        do { return try Yams.compose(yaml: text) } catch { throw LabError("\(url.path) is not YAML: \(error)") }
+        do {
+            let parser = try Parser(yaml: text)
+            var documents: [Node] = []
+            while let node = try parser.nextRoot() { documents.append(node) }
+            return documents.filter { $0.scalar?.string != "" }
+        } catch { throw LabError("\(url.path) is not YAML: \(error)") }
     }
 
     private mutating func value(of node: Node, at path: [String]) throws -> ComposeValue {

@@ -7,12 +7,18 @@ struct ComposeLongSyntax {
 
     /// The folder to which paths are relative.
     let folder: URL
+    /// The value of `PWD`.
+    let workingFolder: String?
 
     func callAsFunction(_ root: ComposeValue) -> ComposeValue {
         var root = root
         root.update("services.*", service)
         for kind in ["networks", "volumes", "configs", "secrets"] { root.update("\(kind).*.labels", Self.assignments) }
         for kind in ["configs", "secrets"] { root.update("\(kind).*.file", absolute) }
+        root.update("volumes.*.driver_opts") { options in
+            guard options["o"]?.string?.split(separator: ",").contains("bind") == true else { return options }
+            return marking("device", of: options)
+        }
         return root
     }
 
@@ -29,7 +35,8 @@ struct ComposeLongSyntax {
         service.update("extends") { $0.string == nil ? $0 : .mapping(["service": $0]) }
         service.update("extends.file", absolute)
         service.update("extra_hosts", Self.hosts)
-        service.update("volumes.*") { markingLocalSource(of: Self.mount($0)) }
+        service.update("volumes.*", Self.mount)
+        service.update("volumes.*") { $0["type"]?.string == "bind" ? marking("source", of: $0) : $0 }
         return service
     }
 
@@ -74,13 +81,17 @@ struct ComposeLongSyntax {
         return mount
     }
 
-    /// Leaves paths alone that belong to the machine, as `/var/run/docker.sock` does.
-    private func markingLocalSource(of mount: ComposeValue) -> ComposeValue {
-        guard mount["type"]?.string == "bind", let source = mount["source"]?.string, !source.isEmpty else { return mount }
-        let path = folder.resolving(source).path
-        guard !source.hasPrefix("/") || (path + "/").hasPrefix(folder.path + "/") else { return mount }
+    /// Marks a path that comes with the project. Leaves those alone that belong to the machine, as `/var/run/docker.sock` does.
+    private func marking(_ key: String, of mount: ComposeValue) -> ComposeValue {
+        guard let source = mount[key]?.string, !source.isEmpty else { return mount }
+        let path = folder.resolving(source)
+        let isNear = [folder.path, workingFolder ?? "/"].contains { base in
+            base != "/" && [source, path.path].contains { ($0 + "/").hasPrefix(base + "/") }
+        }
+        guard isNear || !source.hasPrefix("/") else { return mount }
         var mount = mount
-        mount["source"] = .text(path)
+        // A copy of a link would lead nowhere.
+        mount[key] = .text(path.resolvingSymlinksInPath().path)
         mount[Self.localSource] = .literal("true")
         return mount
     }

@@ -11,7 +11,10 @@ struct ComposeProject {
     /// Variables without a value, and services that are left out.
     private(set) var remarks: Set<String> = []
     private var profiles: [String]
+    private var disabled: Set<String> = []
     private var filesRead = 0
+    /// The files that services extend, by their paths. They depend on the variables of the project that is being loaded.
+    private var bases: [String: Part] = [:]
 
     /// Limits that also end circles of `include` and `extends`.
     private static let (deepestReference, maxFiles) = (16, 1000)
@@ -34,6 +37,9 @@ struct ComposeProject {
         profiles = variables.values["COMPOSE_PROFILES", default: ""].split(separator: ",").map { String($0).trimmed }
         root = try load(files, in: folder, variables, depth: 0)
         guard root["services"] != nil else { throw LabError("\(files[0].path) is no Compose file: it has no \"services\"") }
+        do { try ComposeConsistency(root: root, disabled: disabled).check() } catch {
+            throw LabError("\(files[0].path): \(error)")
+        }
     }
 
     /// Adds the variables of some files, by default `.env`.
@@ -48,20 +54,30 @@ struct ComposeProject {
 
     private mutating func load(_ files: [URL], in folder: URL, _ variables: ComposeVariables, depth: Int) throws -> ComposeValue {
         var all = ComposeValue.null
-        for url in files {
-            var part = try read(url, in: folder, variables)
+        for var part in try files.flatMap({ try read($0, in: folder, variables) }) {
             for entry in part.root["include"]?.items ?? [] {
-                guard depth < Self.deepestReference else { throw LabError("\(url.path) includes itself: check each \"include\"") }
+                guard depth < Self.deepestReference else {
+                    throw LabError("\(part.url.path) includes itself: check each \"include\"")
+                }
                 part.root = ComposeMerge.merge(try include(entry, in: folder, variables, depth: depth + 1), part.root)
             }
             part.root["include"] = nil
-            for (name, _) in part.root["services"]?.entries ?? [] {
-                part.root["services", name] = try service(name, of: part, variables, depth: 0)
+            bases = [:]
+            if case .mapping(var services) = part.root["services"] {
+                for name in services.keys.sorted() { services[name] = try service(name, of: part, variables, depth: 0) }
+                part.root["services"] = .mapping(services)
             }
             all = ComposeMerge.merge(all, part.root, resets: part.resets)
         }
-        for (name, service) in all["services"]?.entries ?? [] {
-            all["services", name] = isEnabled(service, name) ? try Self.withEnvironment(service, name, variables.values) : nil
+        guard depth > 0 || all["services"] != nil else { return all }
+        do { all = all == .null ? all : try ComposeSchema.project.checked(all) } catch {
+            throw LabError("\(files[0].path): \(error)")
+        }
+        if case .mapping(var services) = all["services"] {
+            for (name, service) in services {
+                services[name] = isEnabled(service, name) ? try Self.withEnvironment(service, name, variables.values) : nil
+            }
+            all["services"] = .mapping(services)
         }
         for kind in ["configs", "secrets"] {
             for (name, source) in all[kind]?.entries ?? [] {
@@ -79,14 +95,26 @@ struct ComposeProject {
         var resets: [[String]]
     }
 
-    private mutating func read(_ url: URL, in folder: URL, _ variables: ComposeVariables) throws -> Part {
+    private mutating func read(_ url: URL, in folder: URL, _ variables: ComposeVariables) throws -> [Part] {
         filesRead += 1
         guard filesRead <= Self.maxFiles else {
             throw LabError("\"include\" and \"extends\" lead to more than \(Self.maxFiles) files")
         }
-        let file = try ComposeFile(url, variables: variables)
-        remarks.formUnion(file.variables.missing.map { "The variable \($0) is not set, so it is empty" })
-        return Part(url: url, root: ComposeLongSyntax(folder: folder)(file.root), resets: file.resets)
+        let syntax = ComposeLongSyntax(folder: folder, workingFolder: variables.values["PWD"])
+        return try ComposeFile.documents(of: url, variables: variables).map { file in
+            remarks.formUnion(file.variables.missing.map { "The variable \($0) is not set, so it is empty" })
+            return Part(url: url, root: syntax(file.root), resets: file.resets)
+        }
+    }
+
+    /// Reads a file that services extend, once for all of them.
+    private mutating func base(_ url: URL, _ variables: ComposeVariables) throws -> Part {
+        if let known = bases[url.path] { return known }
+        let parts = try read(url, in: url.deletingLastPathComponent(), variables)
+        let root = parts.reduce(ComposeValue.null) { ComposeMerge.merge($0, $1.root, resets: $1.resets) }
+        let part = Part(url: url, root: root, resets: parts.flatMap(\.resets))
+        bases[url.path] = part
+        return part
     }
 
     /// Loads another project, which has a folder and variables of its own.
@@ -111,7 +139,7 @@ struct ComposeProject {
         guard depth < Self.deepestReference else { throw LabError("service \"\(name)\" extends itself: check each \"extends\"") }
         own["extends"] = nil
         let file = reference["file"]?.string.map { URL(filePath: $0) }
-        let other = try file.map { try read($0, in: $0.deletingLastPathComponent(), variables) } ?? part
+        let other = try file.map { try self.base($0, variables) } ?? part
         let base = try service(reference["service"]?.string ?? "", of: other, variables, depth: depth + 1)
         let resets = part.resets.filter { $0.starts(with: ["services", name]) }.map { Array($0.dropFirst(2)) }
         return ComposeMerge.merge(base, own, resets: resets)
@@ -120,6 +148,7 @@ struct ComposeProject {
     private mutating func isEnabled(_ service: ComposeValue, _ name: String) -> Bool {
         let own = service["profiles"]?.items.compactMap(\.string) ?? []
         guard let first = own.first, !(own + ["*"]).contains(where: profiles.contains) else { return true }
+        disabled.insert(name)
         remarks.insert("\(name): left out, because it belongs to a profile (COMPOSE_PROFILES=\(first) adds it)")
         return false
     }

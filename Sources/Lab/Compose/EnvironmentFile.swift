@@ -6,7 +6,7 @@ enum EnvironmentFile {
     /// - Parameters:
     ///   - outer: the variables to which values refer, before those of the file itself.
     ///   - isRaw: leaves quotes and dollar signs in the values.
-    /// - Throws: ``LabError`` if the file is missing, or a value is invalid.
+    /// - Throws: ``LabError`` if the file is missing, or a line is invalid.
     static func read(_ file: URL, outer: [String: String], isRaw: Bool = false) throws -> [String: String] {
         var values: [String: String] = [:]
         var variables = ComposeVariables(outer)
@@ -26,6 +26,10 @@ enum EnvironmentFile {
                     }
                 }
                 variables.values[name] = outer[name] ?? values[name]
+            } else if case let line = String(rest.prefix { $0 != "\n" }).trimmed, !line.isEmpty, !line.hasPrefix("#") {
+                // The value may be secret.
+                let name = String(line.prefix { $0 != "=" }).quoted(limit: 40)
+                throw LabError("\(file.path): \(name) is no name of a variable: write NAME=value, or begin a comment with #")
             }
             rest = rest.drop { $0 != "\n" }.dropFirst()
         }

@@ -12,7 +12,19 @@ public struct Stack: Sendable {
     package private(set) var mounts: [URL] = []
     /// The contents of configs and secrets, by the names of their files beside the stack file.
     package private(set) var attachments: [String: Data] = [:]
+    package private(set) var original: Original
     private(set) var root: ComposeValue
+    /// The paths on this computer of those ``attachments`` that are files.
+    private var attachmentPaths: [String: String] = [:]
+
+    /// The files as `docker stack deploy` would get them without a conversion.
+    package struct Original: Sendable {
+        package let texts: [String]
+        /// The variables of the shell to which they refer.
+        package let variables: [String: String]
+        /// Reasons for a refusal that the client does not see by itself.
+        package var obstacles: [String] = []
+    }
 
     /// The machines' folder with the copies of ``mounts``. Each has the path there that the original has on this computer.
     package static let mountFolder = "/srv/lab"
@@ -21,12 +33,19 @@ public struct Stack: Sendable {
 
     /// - Parameters:
     ///   - files: at least one. Later ones override earlier ones.
+    ///   - name: replaces the stack's own.
     ///   - environment: the variables of the shell.
     /// - Throws: ``LabError`` if a file is missing or invalid.
-    public init(_ files: [URL], environment: [String: String]) throws {
+    public init(_ files: [URL], name: String? = nil, environment: [String: String]) throws {
+        guard name.map({ $0.wholeMatch(of: #/[A-Za-z0-9][A-Za-z0-9_-]{0,39}/#) != nil }) ?? true else {
+            throw LabError("\"\(name ?? "")\" is no name for a stack: use up to 40 letters, digits, hyphens and underscores")
+        }
         let project = try ComposeProject(files, environment: environment)
         let words = project.name.prefix(40).split { $0 == "_" || $0 == "-" }
-        name = words.isEmpty ? "stack" : words.joined(separator: "-")
+        self.name = name ?? (words.isEmpty ? "stack" : words.joined(separator: "-"))
+        let texts = try files.map(ComposeFile.text)
+        let used = Set(texts.flatMap { $0.matches(of: #/\$\{?([A-Za-z_][A-Za-z0-9_]*)/#).map { String($0.1) } })
+        original = Original(texts: texts, variables: environment.filter { used.contains($0.key) })
         remarks = project.remarks.sorted()
         // Without a version, the newest schema counts.
         root = .mapping(project.root.dictionary.filter { !["name", "version", "models"].contains($0.key) && $0.value != .null })
@@ -34,14 +53,29 @@ public struct Stack: Sendable {
             throw LabError((["\(files[0].path) has no service to run"] + remarks).joined(separator: "\n"))
         }
         letPreparationsEnd()
-        for (name, service) in services { try convert(service, name, of: project.name) }
+        root["services"] = .mapping(
+            Dictionary(uniqueKeysWithValues: try services.map { ($0, try convert($1, $0, of: project.name)) }))
         for key in ["attachable", "external", "internal"] { root.update("*.*.\(key)", \.asLiteral) }
         convertNetworks()
+        bindCopies()
         for kind in ["configs", "secrets"] { try attach(kind) }
     }
 
-    /// The stack file.
-    package func text() throws -> String { try Yams.serialize(node: root.node) }
+    /// Returns the stack file.
+    ///
+    /// - Parameter forPeople: names the files of configs and secrets on this computer, instead of the ``attachments``.
+    package func text(forPeople: Bool = false) throws -> String {
+        var root = root
+        for kind in forPeople ? ["configs", "secrets"] : [] {
+            root.update("\(kind).*.file") { $0.string.flatMap { attachmentPaths[$0] }.map(ComposeValue.text) ?? $0 }
+        }
+        return try Yams.serialize(node: root.node)
+    }
+
+    /// - Parameter references: by the names of images.
+    package mutating func replaceImages(with references: [String: String]) {
+        root.update("services.*.image") { $0.string.flatMap { references[$0] }.map(ComposeValue.text) ?? $0 }
+    }
 
     /// The images of all services.
     package var images: [String] { Set(services.compactMap { $0.value["image"]?.string }).sorted() }
@@ -66,23 +100,47 @@ public struct Stack: Sendable {
         }
     }
 
-    private mutating func convert(_ service: ComposeValue, _ name: String, of project: String) throws {
+    private mutating func convert(_ service: ComposeValue, _ name: String, of project: String) throws -> ComposeValue {
         var service = service
+        if service["provider"] != nil || (service["volumes"]?.items ?? []).contains(where: { $0["type"]?.string == "image" }) {
+            throw LabError(
+                "service \"\(name)\" has a \"provider\" or mounts an image, which a swarm cannot do: leave it out with a profile")
+        }
         if service["image"]?.string ?? "" == "" {
             guard service["build"] != nil else {
                 throw LabError("service \"\(name)\" has neither \"image\" nor \"build\": add one")
             }
             service["image"] = .text("\(project)-\(name)")
+            original.obstacles.append("\(name) has no \"image\"")
         }
         let converted = StackService(service)
-        root["services", name] = converted.value
+        if converted.repeatsPort { original.obstacles.append("\(name) publishes a port twice") }
         remarks += converted.remarks.map { "\(name): \($0)" }
         mounts += converted.mounts
+        return converted.value
+    }
+
+    /// Lets volumes that stand for a folder of the project use each machine's copy.
+    private mutating func bindCopies() {
+        for (name, volume) in root["volumes"]?.entries ?? [] {
+            guard volume["driver_opts", ComposeLongSyntax.localSource] != nil, let path = volume["driver_opts", "device"]?.string
+            else { continue }
+            mounts.append(URL(filePath: path))
+            root["volumes", name, "driver_opts", ComposeLongSyntax.localSource] = nil
+            root["volumes", name, "driver_opts", "device"] = .text(Self.mountFolder + path)
+        }
     }
 
     private mutating func convertNetworks() {
-        // Services can only use networks of the whole swarm.
-        root.update("networks.*.driver") { $0.string == "bridge" ? .text("overlay") : $0 }
+        for (name, network) in root["networks"]?.entries ?? [] {
+            // Services can only use networks of the whole swarm.
+            if network["driver"]?.string == "bridge" { root["networks", name, "driver"] = .text("overlay") }
+            let pools = network["ipam", "config"]?.items ?? []
+            let kept = pools.filter { $0["subnet"]?.string?.contains(":") == false }.prefix(1)
+            guard kept.count < pools.count else { continue }
+            root["networks", name, "ipam", "config"] = .list(Array(kept))
+            remarks.append("network \(name): only one IPv4 subnet is used")
+        }
         let ignored = [
             "enable_ipv4", "enable_ipv6", "ipam.options", "ipam.config.*.aux_addresses", "ipam.config.*.gateway",
             "ipam.config.*.ip_range",
@@ -100,6 +158,7 @@ public struct Stack: Sendable {
             guard let content = try Self.content(of: source, "\(kind.dropLast()) \"\(name)\"") else { continue }
             let file = "\(kind)-\(attachments.count)"
             attachments[file] = content
+            attachmentPaths[file] = source["file"]?.string
             root[kind, name] = .mapping(source.dictionary.filter { !["content", "environment"].contains($0.key) })
             root[kind, name, "file"] = .text(file)
         }

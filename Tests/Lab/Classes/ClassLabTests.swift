@@ -83,7 +83,7 @@ import Testing
         let fleet = StudentFleet(fleet: fake, limit: 100_000)
         let result = try await fleet.run("seq", on: "a", input: nil, timeout: .seconds(9), output: { _, _ in })
         #expect(result.standardOutput.count == 100_000)
-        await #expect(throws: LabError.self) {
+        await #expect(throws: OutputLimit.Exceeded.self) {
             _ = try await fleet.run("yes", on: "a", input: nil, timeout: .seconds(9), output: { _, _ in })
         }
     }

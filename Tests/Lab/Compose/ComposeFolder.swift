@@ -26,7 +26,7 @@ final class ComposeFolder {
     /// Reads an expected mapping.
     static func value(_ yaml: String) throws -> ComposeValue {
         try withExtendedLifetime(ComposeFolder(yaml)) {
-            try ComposeFile($0.url.appending(path: "compose.yaml"), variables: .init([:])).root
+            try ComposeFile.documents(of: $0.url.appending(path: "compose.yaml"), variables: .init([:]))[0].root
         }
     }
 }

@@ -19,7 +19,7 @@ struct ComposeProjectTests {
     @Test(arguments: ["\n", "\r\n"])
     func `services get their variables from files and from the shell`(lineEnd: String) throws {
         let lines = [
-            "\u{FEFF}A=1.2 # newest", "# a comment", "export B = \"a # $A\\n\"", "C=", "no variable", "D='$A", "more'", "E=#fff",
+            "\u{FEFF}A=1.2 # newest", "# a comment", "export B = \"a # $A\\n\"", "C=", "", "D='$A", "more'", "E=#fff",
             "USER",
             "OWN=file",
         ]
@@ -114,6 +114,17 @@ struct ComposeProjectTests {
         #expect(stack.root["services", "admin", "environment"] == .mapping(["A": .text("a"), "B": .text("web")]))
     }
 
+    @Test func `a file that many services extend is read once`() throws {
+        // A project may read at most 1000 files.
+        let services = (0...1000).map { "  s\($0): {extends: {file: base.yaml, service: app}}" }.joined(separator: "\n")
+        #expect(try ComposeFolder("services:\n\(services)", ["base.yaml": "services: {app: {image: a}}"]).stack().images == ["a"])
+    }
+
+    @Test func `later documents override earlier ones`() throws {
+        let folder = try ComposeFolder("services: {a: {image: a}, b: {image: b}}\n---\nservices: {b: {image: c}}\n---\n")
+        #expect(try folder.stack().images == ["a", "c"])
+    }
+
     @Test(arguments: [("", ["a"]), ("debug, tools", ["a", "b"]), ("*", ["a", "b"])])
     func `profiles choose services`(profiles: String, images: [String]) throws {
         let folder = try ComposeFolder("services: {web: {image: a}, tool: {image: b, profiles: [tools]}}")
@@ -128,6 +139,25 @@ struct ComposeProjectTests {
         ("services: {web: {image: '${TAG'}}", "no valid variable"), ("services: {web: {image: a, env_file: a.env}}", "a.env"),
         ("services: {web: {image: a, secrets: [s]}}\nsecrets: {s: {environment: S}}", "needs the variable S"),
         ("services: {web: {image: a, secrets: [s]}}\nsecrets: {s: {file: /dev/zero}}", "more than 1 MiB"),
+        ("services: {a: {image: a, depends_on: [dbb]}, db: {image: b}}", "did you mean \"db\"?"),
+        ("services: {a: {image: a, depends_on: [b]}, b: {image: b, profiles: [p]}}", "whose profile is off"),
+        ("services: {a: {image: a, links: ['b:x']}, b: {image: b, depends_on: [a]}}", "form a circle"),
+        ("services: {a: {image: a, env_file: compose.yaml}}\nx-a: >\n  DB PASSWORD=secret", "\"DB PASSWORD\" is no name"),
+        (
+            "services: {a: {image: a, deploy: {replica: 2}}}",
+            "services.a.deploy has no key \"replica\"; did you mean \"replicas\"?"
+        ),
+        ("services: {a: {image: a, deploy: {replicas: many}}}", "must be a whole number"),
+        ("services: {a: {image: a, ports: '80:80'}}", "must be a list"),
+        ("services: {a: {image: a, ports: ['70000:80']}}", "must be a port"),
+        ("services: {a: {image: a, user: 1000}}", "put it in quotes"),
+        ("services: {a: {image: a, stop_grace_period: '5'}}", "must be a time"),
+        ("services: {a: {image: a, networks: [n]}}", "not among the \"networks\""),
+        ("services: {a: {image: a, volumes: ['v:/v']}}", "not among the \"volumes\""),
+        ("services: {a: {image: a, healthcheck: {test: [curl]}}}", "does not begin with CMD"),
+        ("services: {a: {image: a, command: \"echo 'open\"}}", "quote without its end"),
+        ("services: {a: {image: a, scale: 1, deploy: {replicas: 2}}}", "different values"),
+        ("x-a: &a \(String(repeating: "a", count: 50000))\nx-b: [\(String(repeating: "*a,", count: 50))]", "MiB of text"),
         ("services: " + String(repeating: "[", count: 100), "levels deep"),
     ])
     func `a mistake is refused with its reason`(text: String, reason: String) throws {

@@ -44,6 +44,54 @@ struct StackTests {
         #expect(stack.externalNetworks == ["front"])
     }
 
+    @Test(
+        arguments: [
+            ("entrypoint: [], command: [sleep, infinity]", "entrypoint: [sleep, 'infinity']", nil),
+            ("entrypoint: ''", "", "empty \"entrypoint\""),
+            (
+                "ports: ['127.0.0.1:8080:80', '[::1]:8080:80', '8080:80/UDP']", "ports: ['8080:80', '8080:80/udp']",
+                "published only once"
+            ),
+            ("ports: [{target: 80, published: 8000-8002}]", "ports: [{target: 80, published: 8000}]", "only the first port"),
+            ("deploy: {x-team: shop, replicas: 1}", "deploy: {replicas: 1}", nil),
+            ("secrets: [{source: s, mode: '440'}]", "secrets: [{source: s, mode: 0440}]", nil),
+            (
+                "deploy: {restart_policy: {condition: always, delay: 1d}}",
+                "deploy: {restart_policy: {condition: any, delay: 24.0h}}", nil
+            ),
+            ("cap_add: [A, A], init: yes", "cap_add: [A], init: true", nil),
+            ("volumes: ['/opt/d:/d']", "volumes: [{type: bind, source: /opt/d, target: /d}]", "/opt/d is outside of the project"),
+        ] as [(String, String, String?)])
+    func `what Compose accepts is converted, or named`(keys: String, converted: String, remark: String?) throws {
+        let stack = try ComposeFolder("services: {a: {image: a, \(keys)}}\nsecrets: {s: {external: true}}").stack()
+        let expected = try ComposeFolder.value("{image: a, \(converted)}")
+        #expect(try ComposeFolder.value(stack.text())["services", "a"] == expected)
+        #expect(remark.map { stack.remarks.joined().contains($0) } ?? stack.remarks.isEmpty, "\(stack.remarks)")
+    }
+
+    @Test func `a network keeps its IPv4 subnet`() throws {
+        let stack = try ComposeFolder(
+            "services: {a: {image: a}}\nnetworks: {default: {ipam: {config: [{subnet: 'fd00::/64'}, {subnet: 10.55.0.0/24}]}}}"
+        ).stack()
+        #expect(stack.root["networks", "default", "ipam", "config"] == .list([.mapping(["subnet": .text("10.55.0.0/24")])]))
+        #expect(stack.remarks == ["network default: only one IPv4 subnet is used"])
+    }
+
+    @Test func `links, volumes and neighbours of the project are copied, too`() throws {
+        let folder = try ComposeFolder(
+            """
+            services: {a: {image: a, volumes: ['./conf:/c', '${PWD}/../shared:/s', 'data:/d']}}
+            volumes: {data: {driver_opts: {type: none, o: bind, device: ./data}}}
+            """, ["conf.prod/f": ""])
+        try FileManager.default.createSymbolicLink(atPath: folder.url.path + "/conf", withDestinationPath: "conf.prod")
+        let stack = try folder.stack(environment: ["PWD": folder.url.path])
+        #expect(stack.mounts.map(\.lastPathComponent) == ["conf.prod", "shared", "data"])
+        #expect(
+            stack.root["volumes", "data", "driver_opts"]?.entries.map(\.value.string) == [
+                "/srv/lab\(folder.url.path)/data", "bind", "none",
+            ])
+    }
+
     @Test func `configs and secrets become files`() throws {
         let stack = try ComposeFolder(
             """
@@ -74,6 +122,7 @@ struct StackTests {
                   - {type: bind, source: ../all, target: /all}
                   - data:/var/lib/web
                   - /var/run/docker.sock:/var/run/docker.sock
+            volumes: {data: }
             """)
         let stack = try folder.stack(environment: ["PWD": folder.url.path])
         let copied = ["shop/conf", "shop/data", "all"].map { "\(folder.url.deletingLastPathComponent().path)/\($0)" }

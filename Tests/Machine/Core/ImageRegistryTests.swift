@@ -81,6 +81,30 @@ import Testing
         #expect(try await pull() == loaded)
     }
 
+    @Test func `private images reach only their machines, and end with their owner`() async throws {
+        let folder = try TemporaryFolder()
+        let store = try store(in: folder)
+        let images = PrivateImages(store: store, owner: "shop")
+        let (shared, own) = (
+            try add("library/app", to: ImageCache(store: store).loadedImages),
+            try add("library/app", to: images.storage, layers: " ")
+        )
+        var machine = try HostConfiguration(
+            contentsOf: URL(filePath: #filePath).appending(path: "../Recorded/483fc378.config.json").standardized)
+        machine.driver.ipAddress = "192.168.99.100"
+        try MachineStore.makeFolder(store.folder(of: machine.name))
+        try store.save(machine)
+        try images.grant(to: [machine.name])
+        let sources = ImageSources(store: store, standInDigests: []) { _ in }
+        func pull(from address: String) async throws -> ContentDigest {
+            try await sources.forClient(address).digest(of: "library/app", tag: "latest", order: .standInsFirst)
+        }
+        #expect(try await pull(from: "192.168.99.100") == own)
+        #expect(try await pull(from: "192.168.99.101") == shared)
+        try images.remove()
+        #expect(try await pull(from: "192.168.99.100") == shared)
+    }
+
     @Test(arguments: [
         "/v2/../../etc/manifests/passwd", "/v2/a/manifests/..", "/v2/a/blobs/sha256:../../x", "/v2/A/manifests/latest",
         "/v2/a/%2e%2e/tags/list",

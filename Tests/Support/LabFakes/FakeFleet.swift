@@ -247,7 +247,7 @@ package final class FakeFleet: Fleet, Sendable {
 
     package func standInNotice(for order: ImageOrder) async -> String? { nil }
 
-    package func loadImages(_ archive: URL) async throws -> [LoadedImage] {
+    package func loadImages(_ archive: URL, for lab: String?) async throws -> [LoadedImage] {
         record("load \(archive.lastPathComponent)")
         return [LoadedImage(name: "shop:dev")]
     }
@@ -277,27 +277,10 @@ package final class FakeFleet: Fleet, Sendable {
     package static func bash(
         _ command: String, _ directory: URL, _ environment: [String: String], _ input: Data?
     ) async throws -> CommandResult {
-        let process = Process()
-        process.executableURL = URL(filePath: "/bin/bash")
-        process.arguments = ["-c", command]
-        process.currentDirectoryURL = directory
-        process.environment = ProcessInfo.processInfo.environment.merging(environment) { $1 }
-        let files = TestFolder.path()
-        try FileManager.default.createDirectory(at: files, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(at: files) }
-        let out = files.appending(path: "out"), err = files.appending(path: "err"), stdin = files.appending(path: "in")
-        for file in [out, err] { _ = FileManager.default.createFile(atPath: file.path, contents: nil) }
-        try (input ?? Data()).write(to: stdin)
-        process.standardInput = try FileHandle(forReadingFrom: stdin)
-        process.standardOutput = try FileHandle(forWritingTo: out)
-        process.standardError = try FileHandle(forWritingTo: err)
-        await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
-            process.terminationHandler = { _ in done.resume() }
-            do { try process.run() } catch { done.resume() }
-        }
-        return CommandResult(
-            status: process.terminationStatus, standardOutput: try Data(contentsOf: out), standardError: try Data(contentsOf: err)
-        )
+        var bash = Processes.Command("bash", ["-c", command])
+        (bash.directory, bash.environment, bash.input) = (directory, environment.mapValues { $0 }, input)
+        // Tests of interruptions need a command that finishes.
+        return try await Task.detached { [bash] in try await bash.run() }.value
     }
 }
 

@@ -140,7 +140,7 @@ struct RemoteCommand {
             guard let docker = ["docker", "podman"].first(where: { Processes.Command.path(of: $0) != nil }) else {
                 throw LabError("\(image) is no file, and this computer has neither Docker nor Podman")
             }
-            try await ImageLoad.save(image, from: docker, to: archive)
+            try await LocalImage.save(image, from: docker, to: archive)
             if let index = words.lastIndex(of: image) { words[index] = archive }
         }
         let write = CommandContext.current.write

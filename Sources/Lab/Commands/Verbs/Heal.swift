@@ -1,4 +1,5 @@
 import ArgumentParser
+import LabCore
 import LabFile
 
 struct Heal: LabVerb {
@@ -13,6 +14,9 @@ struct Heal: LabVerb {
     @Option(help: ArgumentHelp("End only the fault with this name.", valueName: "name"))
     var name: String?
 
+    @Flag(help: "Exit with 1 if no such fault is in force any more.")
+    var check = false
+
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
@@ -22,6 +26,10 @@ struct Heal: LabVerb {
         let lab = try await options.workspace(lab)
         var fault = try Fault(.heal, on.map { try MachineSelection($0).machines(of: lab.topology) } ?? [])
         fault.name = name
+        let wasInForce = FaultList(lab).hasFault(on: fault.machines, named: name)
         try await fault.apply(to: lab)
+        guard check, !wasInForce else { return }
+        Terminal.printError("no such fault was in force any more")
+        throw ExitCode(1)
     }
 }

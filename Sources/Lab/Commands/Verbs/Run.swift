@@ -156,5 +156,6 @@ private final class LineWriter: Sendable {
 
     init(_ write: @escaping @Sendable (Data) -> Void) { self.write = write }
 
-    func write(_ line: String) { lock.withLock { _ in write(Data((line + "\n").utf8)) } }
+    /// Writes a line of JSON. Runners of GitHub Actions would take `##[` for a command.
+    func write(_ line: String) { lock.withLock { _ in write(Data((line.replacing("##[", with: ##"#\u0023["##) + "\n").utf8)) } }
 }

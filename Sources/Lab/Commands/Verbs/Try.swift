@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import LabCompose
 import LabCore
+import MachineCore
 
 struct Try: LabVerb {
     static let configuration = CommandConfiguration(
@@ -17,6 +18,9 @@ struct Try: LabVerb {
     @Flag(help: "Leave the swarm up.")
     var keep = false
 
+    @Flag(name: .customLong("print"), help: "Only print the converted stack file.")
+    var prints = false
+
     @Option(help: "Number of managers.")
     var managers = 1
 
@@ -29,7 +33,9 @@ struct Try: LabVerb {
     @Argument(help: "Compose files; later ones override earlier ones.", completion: .file(extensions: ["yaml", "yml"]))
     var files: [String]
 
-    var remote: RemoteUse { .init(lab: nil, placement: .trying(files), reads: files, writes: [], relay: .output) }
+    var remote: RemoteUse {
+        .init(lab: nil, placement: prints ? .here : .trying(files), reads: files, writes: [], relay: .output)
+    }
 
     func validate() throws {
         guard (1...9).contains(managers), (0...50).contains(workers) else {
@@ -37,42 +43,28 @@ struct Try: LabVerb {
         }
     }
 
-    /// Stacks often name the manager on which they are deployed.
     static func stack(of files: [String]) throws -> Stack {
-        try Stack(
-            files.map { URL(filePath: $0) },
-            environment: ProcessInfo.processInfo.environment.merging(["HOSTNAME": "manager-1"]) { $1 })
+        try Stack(files.map { URL(filePath: $0) }, environment: ProcessInfo.processInfo.environment, manager: "manager-1")
     }
 
     func run() async throws {
         let (stack, file) = (try Self.stack(of: files), URL(filePath: files[0]))
+        guard !prints else {
+            for remark in stack.remarks { Terminal.write("\(remark.printableLine)\n", to: .errors) }
+            return Terminal.write(try stack.text(forPeople: true), to: .output)
+        }
         let progress = ProgressPrinter(file: file.shownPath)
         defer { progress.finish() }
         var run = TrialRun(root: options.ownStore, instance: options.chosenInstance, fleet: options.fleet(of:)) { progress($0) }
         (run.keepsSwarm, run.orchestrator, run.isLight, run.up) = (keep, up.orchestrator, up.isLight, up.lab)
         let status = try await run.run(
             stack, from: file, managers: managers, workers: workers, timeout: timeout?.duration ?? .seconds(300)
-        ) {
+        ) { status, lab in
             progress.finish()
-            try await report($0, of: $1)
+            try await status.print(in: lab)
+            guard !lab.isTemporary else { return }
+            Terminal.print("The swarm stays up. See it with \(lab.command("open")), and remove it with \(lab.command("down"))")
         }
         if !status.isComplete { throw ExitCode(1) }
-    }
-
-    private func report(_ status: StackStatus, of trial: StackTrial) async throws {
-        let lab = trial.lab
-        let address = try await lab.machines().first?.address ?? ""
-        for service in status.services {
-            let state =
-                service.isComplete ? Colour.green(service.hasFinished ? "has finished" : "runs") : Colour.red("does not run")
-            let ports = service.ports.map { "http://\(address):\($0)" }.joined(separator: " ")
-            Terminal.write(
-                "\(service.name.printableLine) \(state) (\(service.running)/\(service.wanted))  \(ports)\n", to: .output)
-            if let reason = service.reason { Terminal.print("    \(reason)") }
-            guard let task = service.failedTask else { continue }
-            for line in await trial.output(ofTask: task) { Terminal.print("    | \(line)") }
-        }
-        guard !lab.isTemporary else { return }
-        Terminal.print("The swarm stays up. See it with \(lab.command("open")), and remove it with \(lab.command("down"))")
     }
 }

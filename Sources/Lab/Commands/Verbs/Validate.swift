@@ -8,6 +8,9 @@ struct Validate: AsyncParsableCommand {
 
     @OptionGroup var options: LabOptions
 
+    @Option(help: "Output format: text, or json with the keys name, steps and strict.")
+    var format = Run.Format.text
+
     @Argument(help: "The lab file.", completion: .file(extensions: ["yaml", "yml"]))
     var file: String?
 
@@ -18,6 +21,10 @@ struct Validate: AsyncParsableCommand {
         } catch let error as InvalidLabFile {
             Terminal.print(error.description)
             throw ExitCode(1)
+        }
+        guard format == .text else {
+            let lab = found.topology
+            return Terminal.print(#"{"name": "\#(lab.name)", "steps": \#(lab.steps.count), "strict": \#(lab.isStrict)}"#)
         }
         let shown = found.file.shownPath
         for warning in (found.warnings + found.topology.lostValues).sorted() { Terminal.print(warning.text(file: shown)) }

@@ -1,5 +1,7 @@
 import Foundation
 import LabFile
+import MachineCore
+import Processes
 
 /// Writes what the machines of a lab know: their journals, the swarm, and a picture.
 struct ClusterEvidence: Sendable {
@@ -13,7 +15,7 @@ struct ClusterEvidence: Sendable {
         self.timeout = timeout ?? (lab.topology.isLight ? .seconds(20) : .seconds(60))
     }
 
-    /// Writes `MACHINE.log`, `swarm.txt` and `cluster.svg`.
+    /// Writes `MACHINE.log`, `swarm.txt`, `services/SERVICE.log` and `cluster.svg`.
     ///
     /// - Parameter since: the beginning of the journals.
     /// - Returns: one line for each machine that did not answer.
@@ -27,7 +29,7 @@ struct ClusterEvidence: Sendable {
                 group.addTask { try await writeJournal(of: machine, name, to: folder, since: since) }
             }
             group.addTask {
-                try Data(await swarm(machines).utf8).write(to: folder.appending(path: "swarm.txt"), options: .atomic)
+                try Data(await swarm(machines, folder).utf8).write(to: folder.appending(path: "swarm.txt"), options: .atomic)
                 return nil
             }
             group.addTask {
@@ -60,8 +62,9 @@ struct ClusterEvidence: Sendable {
         return reason
     }
 
-    /// Nodes, services, and tasks with their full errors, as the first available manager reports them.
-    private func swarm(_ machines: [FleetMachine]) async -> String {
+    /// Returns nodes, services, and tasks with their full errors and the last lines of failed ones, as the first available manager
+    /// reports them. Writes the logs of the services.
+    private func swarm(_ machines: [FleetMachine], _ folder: URL) async -> String {
         // Does not wait for the others, because the tasks change meanwhile.
         let (manager, reasons) = await withTaskGroup(of: (FleetMachine, String?).self) { group in
             for machine in machines {
@@ -87,7 +90,25 @@ struct ClusterEvidence: Sendable {
             "docker node ls", "docker service ls", "docker service ls --quiet | xargs -r docker service ps --no-trunc",
         ]
         let script = commands.map { "echo '$ \($0)'; \($0) 2>&1; echo" }.joined(separator: "; ")
-        do { return try await run(script, on: manager).text } catch { return "\(manager.name): \(error)\n" }
+        do {
+            let tables = try await run(script, on: manager).text
+            async let failures = try? run(ShellScript(PackageResources.failed_tasks_sh).text, on: manager).text
+            try? await writeServiceLogs(of: manager, to: folder.appending(path: "services"))
+            return tables + (await failures ?? "")
+        } catch { return "\(manager.name): \(error)\n" }
+    }
+
+    private func writeServiceLogs(of manager: FleetMachine, to folder: URL) async throws {
+        let names = try await run("docker service ls --format '{{.Name}}' | head -n 200", on: manager).text.nonEmptyLines.prefix(
+            200)
+        try await forEachConcurrently(Array(names), limit: 6) { name in
+            // Docker waits for nodes that are down.
+            let command =
+                "timeout 10 docker service logs --timestamps --tail 5000 -- \(ShellWord.quote(name)) 2>&1 | tail --bytes=5M"
+            guard let log = try? await run(command, on: manager) else { return }
+            try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+            try log.standardOutput.write(to: folder.appending(path: "\(ArtifactFolder.fileName(name)).log"), options: .atomic)
+        }
     }
 
     private func run(_ command: String, on machine: FleetMachine?) async throws -> CommandResult {

@@ -19,6 +19,14 @@ public struct FaultList: Sendable {
         return ((try? JSONDecoder().decode([ActiveFault].self, from: data)) ?? []).filter { $0.end > now }
     }
 
+    /// Returns true if a fault is in force on one of some machines, or without any, at all.
+    public func hasFault(on machines: [String], named name: String? = nil) -> Bool {
+        all().map(\.fault).contains { fault in
+            (name == nil || fault.name == name)
+                && (machines.isEmpty || (fault.machines + fault.ends(among: names)).contains(where: machines.contains))
+        }
+    }
+
     private func save(_ entries: [ActiveFault]) throws {
         try JSONEncoder().encode(entries).write(to: lab.store.faultFile(lab.name), options: .atomic)
     }
@@ -31,6 +39,9 @@ public struct FaultList: Sendable {
             throw LabError(
                 "\"\(fault.verb.rawValue)\" needs virtual machines, because \(reason); create the lab without --light (\(lab.command("down")) first)"
             )
+        }
+        if fault.isVoid(among: names) {
+            throw LabError("\"\(fault.verb.rawValue)\" of \(fault.machines[0]) from itself changes nothing: name another machine")
         }
         try await exclusively {
             let affected = Set(fault.machines + fault.ends(among: names))

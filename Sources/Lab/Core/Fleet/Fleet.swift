@@ -86,7 +86,9 @@ public protocol Fleet: Sendable {
     ) async throws -> CommandResult
 
     /// Adds the images of an archive to the registry from which the machines pull.
-    func loadImages(_ archive: URL) async throws -> [LoadedImage]
+    ///
+    /// - Parameter lab: the lab whose machines get them; nil for all machines.
+    func loadImages(_ archive: URL, for lab: String?) async throws -> [LoadedImage]
 
     /// Returns a line that names the stand-ins, if machines get them in place of public images.
     func standInNotice(for order: ImageOrder) async -> String?

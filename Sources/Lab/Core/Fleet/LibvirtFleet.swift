@@ -113,8 +113,10 @@ public struct LibvirtFleet: Fleet {
         } catch CommandError.timedOut { throw CommandTimedOut(after: timeout) }
     }
 
-    public func loadImages(_ archive: URL) async throws -> [LoadedImage] {
-        try await ImageLoader(store: machines.store).load(archive)
+    public func loadImages(_ archive: URL, for lab: String?) async throws -> [LoadedImage] {
+        let images = try await LoadedImages(store: machines.store, owner: lab).load(archive)
+        if lab != nil, try await !machines.canServePrivateImages() { _ = try await loadImages(archive, for: nil) }
+        return images
     }
 
     public func standInNotice(for order: ImageOrder) async -> String? { await machines.standInNotice(for: order) }

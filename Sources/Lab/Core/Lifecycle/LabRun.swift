@@ -1,4 +1,5 @@
 import Foundation
+import LabCompose
 import LabFile
 
 /// Runs the steps of a lab. Brings the lab up first if necessary, and takes it down afterwards unless it was up before.
@@ -37,6 +38,7 @@ public struct LabRun: Sendable {
     public func run() async throws -> RunReport {
         try checkSelection()
         try checkContainers()
+        try checkStacks()
         // Single steps need what the others have left.
         if options.from == nil, options.runner.only == nil {
             try await LabDown(lab.name, fleet: lab.fleet, store: lab.store, events: lab.events).runIfAbandoned()
@@ -126,6 +128,16 @@ public struct LabRun: Sendable {
         throw LabError(
             "the steps create machine \"\(first)\", which already exists from an earlier run; take the lab down first (\(lab.command("down")))"
         )
+    }
+
+    /// Refuses mistakes in Compose files before anything is created, unless a command on the host may still write them, or set a variable.
+    private func checkStacks() throws {
+        guard options.from == nil, options.runner.only == nil else { return }
+        for step in lab.topology.steps {
+            if case .run(_, on: .host) = step.action { return }
+            guard case .deploy(let files, let name) = step.action else { continue }
+            _ = try lab.stack(files, name: name, environment: ProcessInfo.processInfo.environment)
+        }
     }
 
     /// Refuses steps that containers cannot do.

@@ -56,6 +56,7 @@ public struct LabUp: Sendable {
         let present = try await lab.fleet.machines()
         try checkOwnership(present, owned: Set(before?.machines ?? []))
         try checkOrchestrator(present, before)
+        let images = try await LocalImage.find(lab.topology.images, in: lab.file.deletingLastPathComponent())
 
         var state = before ?? LabState(name: lab.name, file: lab.file.path, source: lab.source)
         state.source = lab.source
@@ -81,7 +82,7 @@ public struct LabUp: Sendable {
             state.suspension = nil
             try lab.store.save(state)
             await DockerContext.update(for: lab)
-            try await loadImages()
+            for image in images { try await ImageLoad(lab).load(image, for: lab.name) }
             if let notice = await standIns { lab.events(.note(notice)) }
             return summary
         } catch {
@@ -89,16 +90,6 @@ public struct LabUp: Sendable {
             try await rollBack(created.withLock { $0 }, to: before, after: error)
             throw error
         }
-    }
-
-    /// Loads the images that the lab file names. Archives are beside it.
-    private func loadImages() async throws {
-        let folder = lab.file.deletingLastPathComponent()
-        let images = lab.topology.images.map { image in
-            let file = folder.resolving(image)
-            return file.isFile ? file.path : image
-        }
-        try await ImageLoad([lab.fleet], events: lab.events).run(images)
     }
 
     /// Gives a resumed swarm time to recover by itself, before `SwarmFormation` repairs it.

@@ -15,6 +15,9 @@ package struct HostSession: Sendable {
     static let wrapper = ShellScript(PackageResources.step_begin_sh, PackageResources.session_sh, PackageResources.step_run_sh)
         .text
 
+    /// One line that makes bash stop at the first failure.
+    static let strictness = ShellScript(PackageResources.strict_sh).text
+
     /// - Parameters:
     ///   - directory: the initial working directory.
     ///   - environment: additional variables for every step.
@@ -47,11 +50,29 @@ package struct HostSession: Sendable {
         """
     }
 
+    /// Returns the exported variables.
+    func variables(with fleet: any Fleet) async throws -> [String: String] {
+        let listing = try await run("env -0", with: fleet, input: nil, timeout: .seconds(60)) { _, _ in }.text
+        let pairs = listing.split(separator: "\u{0}").map {
+            $0.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+        }
+        return Dictionary(pairs.filter { $0.count == 2 }.map { (String($0[0]), String($0[1])) }) { $1 }
+    }
+
+    /// - Parameters:
+    ///   - isStrict: stops at the first failure.
+    ///   - scriptValues: for a command that starts a script, which gets these and the variables of the session.
     func run(
-        _ command: String, with fleet: any Fleet, input: Data?, timeout: Duration,
+        _ command: String, with fleet: any Fleet, isStrict: Bool = false, scriptValues: [String: String]? = nil, input: Data?,
+        timeout: Duration,
         output: @escaping OutputHandler
     ) async throws -> CommandResult {
-        var environment = environment
+        let own = ProcessInfo.processInfo.environment
+        var environment = environment.merging((scriptValues ?? [:]).filter { own[$0.key] == nil && $0.value.fitsEnvironment }) {
+            old, _ in old
+        }
+        environment["LAB_STRICT"] = isStrict ? Self.strictness : ""
+        environment["LAB_SCRIPT"] = scriptValues == nil ? "" : "1"
         environment["LAB_STATE"] = state.path
         let file = try AnonymousFile(content: command)
         defer { withExtendedLifetime(file) {} }
@@ -60,4 +81,8 @@ package struct HostSession: Sendable {
         return try await fleet.runOnHost(
             Self.wrapper, directory: directory, environment: environment, input: input, timeout: timeout, output: output)
     }
+}
+
+extension String {
+    fileprivate var fitsEnvironment: Bool { utf8.count < 100_000 && !utf8.contains(0) }
 }

@@ -58,7 +58,7 @@ public struct LabRunner: Sendable {
         var skipReason: String?
         var scriptStart: ScriptStart?
         let createsMachines = topology.machines.contains { $0.creation == .steps }
-        let steps = topology.steps + options.scripts.map(Step.init(script:))
+        let steps = topology.steps + options.scripts.map { Step(script: $0, isStrict: topology.isStrict) }
         for (index, step) in steps.enumerated() {
             let number = index + 1
             let script = index < topology.steps.count ? nil : options.scripts[index - topology.steps.count]

@@ -1,4 +1,5 @@
 import Foundation
+import LabCompose
 import LabFile
 import Synchronization
 
@@ -17,6 +18,9 @@ struct StepRunner: Sendable {
     private var topology: Topology { lab.topology }
     var fleet: any Fleet { lab.fleet }
     var events: LabEvents { lab.events }
+
+    /// The most bytes that the commands of one attempt may print.
+    static let maxOutput = 32 << 20
 
     struct Attempt {
         var outcome = Outcome()
@@ -97,6 +101,17 @@ struct StepRunner: Sendable {
             if step.action.hasOutput, attempt.mismatches.isEmpty {
                 attempt.mismatches = try step.expect.mismatches(attempt.outcome, fill)
             }
+            if topology.isStrict, attempt.mismatches.isEmpty, attempt.outcome.statuses.contains(127),
+                !step.expect.expectsMissingProgram
+            {
+                attempt.mismatches = [
+                    Mismatch(expected: "the command to exist", actual: "a program was not found (exit status 127)")
+                ]
+            }
+            if attempt.mismatches.isEmpty, case let goals = try step.expect.services(fill), !goals.isEmpty {
+                var wait = ServiceWait(lab.quiet, for: .services(goals), timeout: timeout(of: step))
+                attempt.mismatches = try await wait.run().mismatches
+            }
             if attempt.mismatches.isEmpty { attempt.mismatches = try await step.expect.mismatches(fill, running: run) }
             guard attempt.mismatches.isEmpty else { return (attempt, [:]) }
             let found = capture(step, fill, &attempt)
@@ -135,7 +150,16 @@ struct StepRunner: Sendable {
             attempt.command = "lab resume \(topology.name)"
             let outcome = try await LabSuspension(lab, timeout: timeout(of: step)).resume()
             attempt.outcome.append(Outcome(output: outcome.description + "\n"))
+        case .deploy(let files, let name):
+            attempt.command = "lab deploy \(topology.name) \(files.map { "-c \($0)" }.joined(separator: " "))"
+            let stack = try lab.stack(files, name: name, environment: try await session.variables(with: fleet))
+            attempt.mismatches = try await StackDeployment(lab, stack: stack, timeout: timeout(of: step)).run().mismatches
+            guard attempt.mismatches.isEmpty else { return }
         case .fault(let fault):
+            if topology.isStrict, fault.verb == .heal, !FaultList(lab).hasFault(on: fault.machines) {
+                attempt.mismatches = [Mismatch(expected: "a fault to heal", actual: "none is in force: give it a longer \"for\"")]
+                return
+            }
             try await fault.apply(to: lab)
         case .run(let source, let place):
             // For reports, without the variables that the shell sees.
@@ -144,9 +168,10 @@ struct StepRunner: Sendable {
                 try fill("${\($0)}")
             }
             let input = try step.input.map { Data(try fill($0).utf8) }
+            let (limit, values) = (OutputLimit(bytes: Self.maxOutput), step.isScript ? lab.values(at: progress) : nil)
             for run in 0..<step.repetition.times {
                 if run > 0, step.repetition.every > .zero { try await Task.sleep(for: step.repetition.every) }
-                guard try await runOnce(command, place, input, step, &attempt) else { return }
+                guard try await runOnce(command, place, input, step, limit, values, &attempt) else { return }
             }
             return
         }
@@ -155,9 +180,11 @@ struct StepRunner: Sendable {
 
     private func run(_ probe: Probe) async throws -> Outcome {
         do {
-            let result = try await fleet.runOnHost(
-                probe.command, directory: FileManager.default.temporaryDirectory, environment: probe.environment, input: nil,
-                timeout: probe.timeout, output: { _, _ in })
+            let result = try await OutputLimit(bytes: Self.maxOutput).run({ _, _ in }) {
+                try await fleet.runOnHost(
+                    probe.command, directory: FileManager.default.temporaryDirectory, environment: probe.environment, input: nil,
+                    timeout: probe.timeout, output: $0)
+            }
             return Outcome(statuses: [result.status], stdout: result.text, stderr: result.errorText)
         } catch let error as CommandTimedOut { return Outcome(stderr: "\(error)") }
     }
@@ -172,9 +199,10 @@ struct StepRunner: Sendable {
         values.filter { topology.variables[$0.key] != $0.value }
     }
 
-    /// - Returns: false if the command timed out.
+    /// - Returns: false if the command timed out, or printed too much.
     private func runOnce(
-        _ command: String, _ place: Step.Place, _ input: Data?, _ step: Step, _ attempt: inout Attempt
+        _ command: String, _ place: Step.Place, _ input: Data?, _ step: Step, _ limit: OutputLimit,
+        _ scriptValues: [String: String]?, _ attempt: inout Attempt
     ) async throws -> Bool {
         let both = Mutex((output: Data(), stdout: Data(), stderr: Data()))
         let gather: OutputHandler = { stream, data in
@@ -185,11 +213,18 @@ struct StepRunner: Sendable {
         }
         let timeout = timeout(of: step)
         do {
-            let result =
+            let result = try await limit.run(gather) { [isStrict = topology.isStrict] output in
                 switch place {
-                case .host: try await session.run(command, with: fleet, input: input, timeout: timeout, output: gather)
-                case .machine(let name): try await fleet.run(command, on: name, input: input, timeout: timeout, output: gather)
+                case .host:
+                    try await session.run(
+                        command, with: fleet, isStrict: isStrict, scriptValues: scriptValues, input: input, timeout: timeout,
+                        output: output)
+                case .machine(let name):
+                    try await fleet.run(
+                        isStrict ? "\(HostSession.strictness); \(command)" : command, on: name, input: input, timeout: timeout,
+                        output: output)
                 }
+            }
             let output = both.withLock { $0.output }
             attempt.outcome.append(
                 Outcome(
@@ -203,6 +238,11 @@ struct StepRunner: Sendable {
                     stdout: String(decoding: seen.stdout, as: UTF8.self), stderr: String(decoding: seen.stderr, as: UTF8.self),
                     output: String(decoding: seen.output, as: UTF8.self)))
             attempt.mismatches = [Mismatch(expected: "the command to end within \(timeout.brief)", actual: "it \(error)")]
+            return false
+        } catch let error as OutputLimit.Exceeded {
+            attempt.outcome = Outcome(output: String(decoding: both.withLock { $0.output.suffix(4000) }, as: UTF8.self))
+            let advice = "it printed more and was stopped: write its output to a file, or leave out --follow"
+            attempt.mismatches = [Mismatch(expected: "the command to print at most \(error.bytes >> 20) MiB", actual: advice)]
             return false
         }
     }

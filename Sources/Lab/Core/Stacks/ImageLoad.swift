@@ -5,103 +5,90 @@ import Processes
 
 /// Puts images of this computer into the registry of the machines.
 public struct ImageLoad: Sendable {
-    /// The machines of several stores, which share a registry.
-    let fleets: [any Fleet]
+    let fleet: any Fleet
+    let store: LabStore
     let events: LabEvents
 
-    public init(_ fleets: [any Fleet], events: @escaping LabEvents = { _ in }) {
-        self.fleets = fleets
-        self.events = events
+    public init(_ fleet: any Fleet, store: LabStore, events: @escaping LabEvents) {
+        (self.fleet, self.store, self.events) = (fleet, store, events)
     }
 
-    /// Programs that have images of their own.
-    private static let engines = ["docker", "podman"]
+    init(_ lab: Workspace) { self.init(lab.fleet, store: lab.store, events: lab.events) }
 
-    /// Loads archives, and images of the local Docker or Podman.
+    /// Loads an image for the machines of one lab that is up.
     ///
-    /// - Throws: ``LabError`` if an image is nowhere.
-    public func run(_ images: [String]) async throws {
+    /// - Returns: the images of the archive.
+    @discardableResult
+    public func load(_ image: LocalImage, for lab: String) async throws -> [LoadedImage] {
+        let machines = try store.loadUp(lab).machines
+        try PrivateImages(store: store.machines, owner: lab).grant(to: machines)
+        let images = try await image.withArchive(events) { try await fleet.loadImages($0, for: lab) }
+        let running = try await fleet.machines().filter { $0.state == .running && machines.contains($0.name) }
         for image in images {
-            if URL(filePath: image).isFile {
-                try await load(URL(filePath: image))
-            } else if let engine = await engine(with: image) {
-                try await load(image, from: engine)
-            } else {
-                throw LabError(
-                    "there is no image \"\(image)\" in Docker or Podman here, and no such file: build it first, "
-                        + "for example with docker build --tag \(image) ."
-                        + (await dockerProblem().map { "\nDocker says: \($0)" } ?? ""))
-            }
-        }
-    }
-
-    /// Loads those images that are on this computer, and leaves the others to the machines' registry.
-    public func runWhereLocal(_ images: [String]) async throws {
-        // A saved image has another digest.
-        for image in images where !image.contains("@") {
-            if let engine = await engine(with: image) { try await load(image, from: engine) }
-        }
-    }
-
-    /// Returns why an installed Docker does not answer, for example because the user may not use it.
-    private func dockerProblem() async -> String? {
-        var command = Processes.Command("docker", ["version"])
-        command.timeout = .seconds(30)
-        guard let result = try? await command.run(), !result.succeeded else { return nil }
-        return result.errorText.nonEmptyLines.last
-    }
-
-    /// Returns the program that has an image.
-    private func engine(with image: String) async -> String? {
-        for engine in Self.engines {
-            var command = Processes.Command(engine, ["image", "inspect", "--format", "{{.Id}}", image])
-            command.timeout = .seconds(30)
-            if let result = try? await command.run(), result.succeeded { return engine }
-        }
-        return nil
-    }
-
-    private func load(_ image: String, from engine: String) async throws {
-        events(.note("Reading \(image) from \(engine)"))
-        let archive = FileManager.default.temporaryDirectory.appending(path: "lab-image-\(UUID().uuidString).tar")
-        defer { try? FileManager.default.removeItem(at: archive) }
-        try await Self.save(image, from: engine, to: archive.path)
-        try await load(archive)
-    }
-
-    /// Writes an image of Docker or Podman to an archive.
-    public static func save(_ image: String, from engine: String, to archive: String) async throws {
-        let format = engine == "podman" ? ["--format", "docker-archive"] : []
-        // Through a pipe, because a Docker from a snap has a /tmp of its own.
-        let saving = ["-o", "pipefail", "-c", #""$@" | cat >"$0""#, archive, engine, "image", "save"] + format + [image]
-        let result = try await Processes.Command("bash", saving).run()
-        guard result.succeeded else {
-            throw LabError("cannot save the image \(image): \(result.errorText.nonEmptyLines.last ?? "")")
-        }
-    }
-
-    private func load(_ archive: URL) async throws {
-        guard let images = try await fleets.first?.loadImages(archive) else { return }
-        for image in images {
-            for fleet in fleets { try await refresh(image, on: fleet) }
+            try await forEachConcurrently(running.map(\.name), limit: 8) { try await refresh(image, on: $0) }
             events(.note("Loaded \(image.name)"))
         }
+        return images
     }
 
-    /// Gives the new build to machines that have an older one, because they would go on using it.
-    private func refresh(_ image: LoadedImage, on fleet: any Fleet) async throws {
-        let machines = try await fleet.machines().filter { $0.state == .running }.map(\.name)
-        let (name, mirrorName) = (ShellWord.quote(image.name), ShellWord.quote(image.mirrorName))
-        let command =
-            image.isOnMirror
-            ? "! docker image inspect \(name) >/dev/null 2>&1 || docker pull --quiet \(name)"
-            : "docker pull --quiet \(mirrorName) && docker tag \(mirrorName) \(name)"
-        try await forEachConcurrently(machines, limit: 8) { machine in
-            let result = try await fleet.run(command, on: machine, input: nil, timeout: .seconds(1800), output: { _, _ in })
-            guard result.succeeded else {
-                throw LabError(
-                    "\(machine) cannot pull \(image.name): \(result.errorText.nonEmptyLines.last ?? "docker pull failed")")
+    /// Loads an image for all labs, also for later ones.
+    ///
+    /// - Parameter stores: one for each store of the user. They share the images.
+    public static func loadForAll(_ image: LocalImage, in stores: [ImageLoad]) async throws {
+        guard let first = stores.first else { return }
+        for image in try await image.withArchive(first.events, { try await first.fleet.loadImages($0, for: nil) }) {
+            for store in stores { try await store.replaceOwn(with: image) }
+            first.events(.note("Loaded \(image.name)"))
+        }
+    }
+
+    /// Lets all machines of the store use a shared image. A machine that does not answer is no reason to keep it from the others.
+    private func replaceOwn(with image: LoadedImage) async throws {
+        for lab in store.labs() { try store.images(of: lab.name).remove(image.name) }
+        try await forEachConcurrently(try await fleet.machines().filter { $0.state == .running }.map(\.name), limit: 8) {
+            machine in
+            do { try await refresh(image, on: machine) } catch {
+                try Task.checkCancellation()
+                let lab = store.owner(of: machine).map { " of lab \"\($0)\" (\(store.command("down", $0)))" } ?? ""
+                events(.note("Warning: \(machine)\(lab) may keep another build of \(image.name): \(error)"))
             }
         }
+    }
+
+    /// Gives the new build to a machine that has an older one, because it would go on using that.
+    private func refresh(_ image: LoadedImage, on machine: String) async throws {
+        let names = [image.name, image.exactName, image.isOnMirror ? "" : "always"]
+        let command = ShellScript(PackageResources.refresh_image_sh).text(with: names)
+        let result = try await fleet.run(command, on: machine, input: nil, timeout: .seconds(1800), output: { _, _ in })
+        guard result.succeeded else {
+            throw LabError("\(machine) cannot pull \(image.name): \(result.errorText.nonEmptyLines.last ?? "docker pull failed")")
+        }
+    }
+
+    /// Loads those images that are on this computer, and says where the others come from.
+    ///
+    /// - Returns: references to the loaded builds, by the names of their images.
+    func loadWhereLocal(_ names: [String], for lab: String) async throws -> [String: String] {
+        if let problem = await LocalImage.dockerProblem() {
+            events(.note("Docker does not answer here, so none of its images is used: \(problem)"))
+        }
+        var references: [String: String] = [:]
+        var published: [String] = []
+        for name in names {
+            // A digest names a published image: a saved one has another.
+            let isPinned = name.contains("@")
+            if !isPinned, let local = await LocalImage(built: name) {
+                references[name] = try await load(local, for: lab).first?.exactName
+            } else if !isPinned, let earlier = store.images(of: lab).image(named: name) ?? store.sharedImages.image(named: name) {
+                references[name] = earlier.exactName
+                events(.note("\(name) is not in Docker here: using the build that was loaded at \(earlier.date.ISO8601Format())"))
+            } else {
+                published.append(name)
+            }
+        }
+        if !published.isEmpty {
+            events(.note("Not in Docker here, so the machines pull the published image: \(published.joined(separator: ", "))"))
+        }
+        return references
     }
 }

@@ -11,10 +11,9 @@ struct StackMounts {
     let lab: Workspace
     let sources: [URL]
 
-    /// Replaces older copies.
-    ///
+    /// - Parameter anew: removes older copies. Otherwise their files are overwritten, because running containers have them mounted.
     /// - Throws: ``LabError`` if the sources are too large, or cannot be read.
-    func copy() async throws {
+    func copy(anew: Bool) async throws {
         let all = Set(sources.map(\.path)).sorted()
         // Parts of another source come with that one.
         let paths = all.filter { path in !all.contains { path.hasPrefix($0 + "/") } }
@@ -41,8 +40,8 @@ struct StackMounts {
         let targets = paths.map { ShellWord.quote(Stack.mountFolder + $0) }.joined(separator: " ")
         let missing = Set(paths).subtracting(present).sorted().map { ShellWord.quote(Stack.mountFolder + $0) }
         let command =
-            "sudo rm -rf \(targets) && sudo mkdir -p \(([Stack.mountFolder] + missing).joined(separator: " "))"
-            + (present.isEmpty ? "" : " && sudo tar --extract --numeric-owner --directory \(Stack.mountFolder)")
+            (anew ? "sudo rm -rf \(targets) && " : "") + "sudo mkdir -p \(([Stack.mountFolder] + missing).joined(separator: " "))"
+            + (present.isEmpty ? "" : " && sudo tar --extract --overwrite --numeric-owner --directory \(Stack.mountFolder)")
         let machines = try await lab.machines().filter { $0.state == .running }.map(\.name)
         try await forEachConcurrently(machines, limit: 4) { machine in
             let input = present.isEmpty ? "/dev/null" : ShellWord.quote(archive.path)

@@ -1,21 +1,30 @@
 import DockerAPI
+import Foundation
 
-/// Tells whether the services of a stack run, and otherwise why not.
+/// Tells whether services run, and otherwise why not. It is the one judge for `lab try`, lab files and pytest.
 public struct StackStatus: Sendable, Equatable {
     public struct Service: Sendable, Equatable {
         public var name: String
         /// The tasks that run, or have ended as they should.
         public var running: Int
         public var wanted: Int
-        /// Why tasks are missing.
+        /// Why the service does not run.
         public var reason: String?
-        /// True if waiting longer will not help.
+        /// True if waiting longer will probably not help.
         public var hasFailed = false
+        /// True if only another command can help.
+        var isStuck = false
+        /// True if all tasks are there, but have not run for long enough.
+        var isOnProbation = false
         /// True if all tasks have ended as they should.
         public var hasFinished = false
         /// The ID of the last task that has failed.
         public var failedTask: String?
-        public var ports: [Int]
+        /// The last lines that this task has printed.
+        public var output: [String] = []
+        /// Describes the failed tasks of a service that runs now.
+        public var earlierFailures: String?
+        public var ports: [Int] = []
 
         public var isComplete: Bool { reason == nil }
     }
@@ -28,30 +37,47 @@ public struct StackStatus: Sendable, Equatable {
         services.contains(where: \.hasFailed) && services.allSatisfy { $0.isComplete || $0.hasFailed }
     }
 
-    /// - Parameter new: the IDs of tasks that have only just started. A container that ends at once runs for a moment, too.
-    public init(services: [SwarmService], tasks: [SwarmTask], new: Set<String> = []) {
-        let all = services.map { service in ServiceTasks(service: service, tasks: tasks.filter { $0.serviceID == service.id }) }
+    /// - Parameters:
+    ///   - replicas: by the ID of a service, the number of running tasks if it is not that of the spec.
+    ///   - watched: returns for how long the caller has seen a task run.
+    init(
+        services: [SwarmService], tasks: [SwarmTask], replicas: [String: Int] = [:], now: Date = Date(),
+        watched: (SwarmTask) -> Duration
+    ) {
+        let byService = Dictionary(grouping: tasks, by: \.serviceID)
+        let all = services.map { ServiceTasks($0, among: byService[$0.id] ?? [], expected: replicas[$0.id]) }
         // Many services fail until their database is there.
         let lastStart = all.filter(\.failures.isEmpty).flatMap { $0.running + $0.finished }.map(\.time).max() ?? 0
-        self.services = all.map { $0.status(new: new, failuresSince: lastStart) }.sorted { $0.name < $1.name }
+        self.services = all.map { $0.status(failuresSince: lastStart, now: now, watched: watched) }.sorted { $0.name < $1.name }
     }
 }
 
-/// A service with its present and past tasks.
+/// A service with its tasks.
 private struct ServiceTasks {
-    let service: SwarmService
-    let tasks: [SwarmTask]
+    private let service: SwarmService
+    /// The present and past tasks of its present spec.
+    private let tasks: [SwarmTask]
+    private let outdated: [SwarmTask]
+    private let expected: Int?
 
     /// The number of failures of one replica after which it will probably not start.
     private static let maxFailures = 3
+    /// The time for which a task has to run, as with `docker service create`.
+    private static let probation = Duration.seconds(5)
+    /// Tasks that fail later than this are no crash loop that a test could wait for.
+    private static let longestLoop = Duration.seconds(60)
 
-    var running: [SwarmTask] { isJob ? [] : current.filter { $0.status.state == "running" } }
-    var finished: [SwarmTask] { mayEnd ? tasks.filter { $0.status.state == "complete" } : [] }
+    init(_ service: SwarmService, among all: [SwarmTask], expected: Int?) {
+        let (spec, run) = (service.spec.taskTemplate.essence, service.jobStatus?.iteration)
+        let groups = Dictionary(grouping: all) { $0.spec.essence == spec && (run == nil || $0.jobIteration == run) }
+        (self.service, self.expected, tasks, outdated) = (service, expected, groups[true] ?? [], groups[false] ?? [])
+    }
+
+    var running: [SwarmTask] { isJob && expected == nil ? [] : current.filter { $0.status.state == "running" } }
+    var finished: [SwarmTask] { mayEnd && expected == nil ? tasks.filter { $0.status.state == "complete" } : [] }
     var failures: [SwarmTask] { tasks.filter { $0.hasEnded && !(mayEnd && $0.status.state == "complete") } }
 
-    private var current: [SwarmTask] {
-        tasks.filter { !$0.hasEnded && ["ready", "running", "complete"].contains($0.desiredState) }
-    }
+    private var current: [SwarmTask] { tasks.filter(\.isWanted) }
     private var isJob: Bool { service.spec.mode?.replicatedJob != nil || service.spec.mode?.globalJob != nil }
     private var mayEnd: Bool { isJob || ["none", "on-failure"].contains(service.spec.taskTemplate.restartPolicy?.condition) }
 
@@ -63,41 +89,81 @@ private struct ServiceTasks {
         return count.map { Int(clamping: $0) }
     }
 
-    func status(new: Set<String>, failuresSince start: Int64) -> StackStatus.Service {
-        let wanted = replicas ?? max(Set(tasks.map(\.nodeID)).count, 1)
+    /// The number of nodes that the swarm has not taken a global service from.
+    private var nodes: Int {
+        Dictionary(grouping: tasks, by: \.nodeID).values.count { own in
+            own.contains(where: \.isWanted) || own.max { $0.time < $1.time }?.hasEnded == true
+        }
+    }
+
+    private func replica(of task: SwarmTask) -> String? { replicas == nil ? task.nodeID : task.slot?.description }
+
+    /// Returns true if a task has run for longer than those that have failed in its place.
+    private func isSteady(_ task: SwarmTask, watched: Duration, now: Date) -> Bool {
+        let lives = failures.filter { replica(of: $0) == replica(of: task) }.compactMap(\.lifetime).filter {
+            $0 < Self.longestLoop
+        }
+        let age = task.status.timestamp.map { Duration.seconds(now.timeIntervalSince1970) - .nanoseconds($0.nanoseconds) }
+        return watched >= Self.probation && max(watched, age ?? .zero) >= (lives.max() ?? .zero) * 1.25
+    }
+
+    func status(failuresSince start: Int64, now: Date, watched: (SwarmTask) -> Duration) -> StackStatus.Service {
+        let (running, finished) = (running, finished)
         var status = StackStatus.Service(
-            name: service.spec.name ?? "", running: running.count + finished.count, wanted: wanted,
+            name: service.spec.name ?? "", running: running.count + finished.count, wanted: expected ?? replicas ?? max(nodes, 1),
             ports: (service.endpoint?.ports ?? []).compactMap { $0.published.map(Int.init) })
-        let steady = running.count { !new.contains($0.id) } + finished.count
-        if steady >= wanted {
-            status.hasFinished = wanted > 0 && running.isEmpty
-        } else if let waiting = current.first(where: { $0.status.state == "pending" && $0.status.error?.isEmpty == false }) {
+        let new = running.filter { !isSteady($0, watched: watched($0), now: now) }
+        let newest = failures.max { $0.time < $1.time }
+        let isCounted = expected == nil ? status.running >= status.wanted : status.running == status.wanted
+        let isUpdating =
+            ["updating", "rollback_started"].contains(service.updateStatus?.state) || outdated.contains(where: \.isWanted)
+        status.isOnProbation = isCounted && !new.isEmpty && !isUpdating
+        if let reason = stoppedUpdate {
+            let cause = (failures + outdated.filter { $0.status.error?.isEmpty == false }).max { $0.time < $1.time }
+            status.reason = reason + (cause.map { ": \(explain($0))" } ?? "")
+            (status.failedTask, status.hasFailed, status.isStuck) = (cause?.id, true, true)
+        } else if isCounted, new.isEmpty, !isUpdating {
+            status.hasFinished = status.wanted > 0 && running.isEmpty
+            status.earlierFailures = newest.map { "\(failures.count) of its tasks failed before, the last with: \(explain($0))" }
+        } else if let waiting = current.first(where: { $0.status.state == "pending" && $0.status.error?.isEmpty == false }),
+            !isCounted
+        {
             (status.reason, status.hasFailed) = (waiting.status.error, true)
-        } else if tasks.isEmpty, replicas == nil {
+        } else if tasks.isEmpty, outdated.isEmpty, replicas == nil {
             (status.reason, status.hasFailed) = ("no suitable node (none satisfies its constraints)", true)
-        } else if let newest = failures.max(by: { $0.time < $1.time }) {
-            status.reason = Self.explain(newest, image: service.spec.taskTemplate.container?.image ?? "")
-            status.failedTask = newest.id
-            let byReplica = Dictionary(grouping: failures.filter { $0.time >= start }) {
-                replicas == nil ? $0.nodeID : $0.slot?.description
-            }
-            let isRetried = current.contains { isJob || $0.status.state != "running" || new.contains($0.id) }
+        } else if let newest {
+            (status.reason, status.failedTask) = (explain(newest), newest.id)
+            let byReplica = Dictionary(grouping: failures.filter { $0.time >= start }, by: replica)
+            let isRetried = isUpdating || !new.isEmpty || current.contains { isJob || $0.status.state != "running" }
             status.hasFailed = !isRetried || byReplica.values.contains { $0.count >= Self.maxFailures }
-            if status.hasFailed { status.running = steady }
+            if status.hasFailed { status.running -= new.count }
+        } else if !isUpdating, new.isEmpty, !isJob, current.count == running.count, expected != nil {
+            status.reason = "it has \(running.count) running tasks, not \(status.wanted)"
         } else {
-            let state = current.map(\.status.state).first { isJob || $0 != "running" } ?? "starting"
-            status.reason = "still \(state): --timeout gives it more time"
+            let state = current.map(\.status.state).first { isJob || $0 != "running" } ?? (isUpdating ? "updating" : "starting")
+            status.reason = "still \(state): a longer timeout gives it more time"
         }
         return status
     }
 
-    private static func explain(_ task: SwarmTask, image: String) -> String {
+    /// Says why the last update has not reached its goal; nil if it has, or still may.
+    private var stoppedUpdate: String? {
+        switch service.updateStatus?.state {
+        case "paused": "its update is paused"
+        case "rollback_paused": "its rollback is paused"
+        // After `docker service rollback`, which is no failure, the other spec is the previous one.
+        case "rollback_completed" where service.previousSpec == nil: "its update was rolled back"
+        default: nil
+        }
+    }
+
+    private func explain(_ task: SwarmTask) -> String {
         if task.status.state == "complete" {
             return "its command ends, and the swarm starts it again: if it is meant to end, "
                 + "set deploy.restart_policy.condition to on-failure"
         }
         let error = task.status.error ?? task.status.message ?? task.status.state
-        let name = image.prefix { $0 != "@" }
+        let name = (task.spec.container?.image ?? "").prefix { $0 != "@" }
         if error.contains("No such image") || error.contains("pull access denied") || error.contains("manifest unknown") {
             return "the machines cannot pull the image \(name): build it on this computer, or load it with lab load"
         }
@@ -114,4 +180,24 @@ extension SwarmTask {
     /// The time of the last change, in nanoseconds.
     fileprivate var time: Int64 { status.timestamp?.nanoseconds ?? 0 }
     fileprivate var hasEnded: Bool { ["complete", "failed", "rejected"].contains(status.state) }
+    var isWanted: Bool { !hasEnded && ["ready", "running", "complete"].contains(desiredState) }
+
+    /// For how long a task that has ended has existed; nil if it never had a container.
+    fileprivate var lifetime: Duration? {
+        guard status.state != "rejected", let createdAt, let end = status.timestamp else { return nil }
+        return .nanoseconds(end.nanoseconds) - .nanoseconds(createdAt.nanoseconds)
+    }
+}
+
+extension TaskSpec {
+    /// The values whose change replaces the tasks of a service. Empty ones count as missing, as they do for Docker.
+    fileprivate var essence: [String] {
+        func leaves(_ value: Any, _ path: String) -> [String] {
+            if let object = value as? [String: Any] { return object.flatMap { leaves($1, "\(path).\($0)") } }
+            if let list = value as? [Any] { return list.enumerated().flatMap { leaves($1, "\(path).\($0)") } }
+            return ["", "0", "false", "default"].contains("\(value)") ? [] : ["\(path)=\(value)"]
+        }
+        let spec = container.flatMap { try? JSONSerialization.jsonObject(with: JSONEncoder().encode($0)) }
+        return (leaves(spec ?? "", "") + leaves(forceUpdate ?? 0, "ForceUpdate")).sorted()
+    }
 }

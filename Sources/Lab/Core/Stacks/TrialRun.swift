@@ -29,7 +29,7 @@ package struct TrialRun {
     /// - Parameter report: gets the result while the swarm is still up.
     package func run(
         _ stack: Stack, from file: URL, managers: Int, workers: Int, timeout: Duration,
-        report: (StackStatus, StackTrial) async throws -> Void
+        report: (StackStatus, Workspace) async throws -> Void
     ) async throws -> StackStatus {
         // A lab's state has the text of its file.
         let source = "name: \(stack.name)\nmanagers: \(managers)\nworkers: \(workers)\n"
@@ -47,15 +47,12 @@ package struct TrialRun {
             store: LabStore(root: machines.root), orchestrator: orchestrator, isLight: isLight, events: events)
         let wasUp = try lab.store.load(lab.name) != nil
         lab.isTemporary = !keepsSwarm && !wasUp
-        let (trial, down) = (
-            StackTrial(lab, stack: stack, timeout: timeout), LabDown(lab.name, fleet: lab.fleet, store: lab.store)
-        )
+        let down = LabDown(lab.name, fleet: lab.fleet, store: lab.store)
         let status: StackStatus
         do {
             _ = try await LabUp(lab, options: up).run()
-            if wasUp { try await trial.removeEarlier() }
-            status = try await trial.run()
-            try await report(status, trial)
+            status = try await StackDeployment(lab, stack: stack, timeout: timeout).run(anew: wasUp)
+            try await report(status, lab)
         } catch {
             if lab.isTemporary { _ = try? await uninterrupted { try await down.run() } }
             throw error

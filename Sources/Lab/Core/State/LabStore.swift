@@ -5,12 +5,13 @@ import MachineCore
 /// Stores the state of all labs that are up, one file each in `<store>/labs`.
 public struct LabStore: Sendable {
     public let folder: URL
-    let instance: String?
+    let machines: MachineStore
+    var instance: String? { machines.instanceName }
 
     /// - Parameter root: the machine store, by default `~/.docker/machine`.
     public init(root: URL) {
         folder = root.appending(path: "labs")
-        instance = MachineStore(root: root).instanceName
+        machines = MachineStore(root: root)
     }
 
     /// Returns a command for a lab in this store, for users to run.
@@ -57,11 +58,18 @@ public struct LabStore: Sendable {
 
     /// Does nothing if the lab does not exist.
     public func remove(_ name: String) throws {
+        try PrivateImages(store: machines, owner: name).remove()
         for file in [progressFile(name), pageFile(name), faultFile(name), file(name)]
         where FileManager.default.fileExists(atPath: file.path) {
             try FileManager.default.removeItem(at: file)
         }
     }
+
+    /// Returns the images that were loaded for one lab, and end with it.
+    public func images(of name: String) -> LoadedImages { LoadedImages(store: machines, owner: name) }
+
+    /// The images that were loaded for all labs.
+    public var sharedImages: LoadedImages { LoadedImages(store: machines) }
 
     /// Locks the lab against other commands until the lock is released.
     ///

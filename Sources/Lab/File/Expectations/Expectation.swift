@@ -4,19 +4,20 @@ import Foundation
 public struct Expectation: Sendable, Equatable {
     /// The keys of `expect`, in the order in which they are checked.
     enum Key: String, CaseIterable {
-        case exit, stdout, stderr, output, table, http, distinct
+        case exit, stdout, stderr, output, table, services, http, distinct
 
         var kind: any Condition.Type {
             switch self {
             case .exit: ExitExpectation.self
             case .stdout, .stderr, .output: TextExpectation.self
             case .table: TableExpectation.self
+            case .services: ServicesExpectation.self
             case .http: HTTPExpectation.self
             case .distinct: DistinctExpectation.self
             }
         }
 
-        var needsCommand: Bool { !(kind is any ProbeCondition.Type) }
+        var needsCommand: Bool { self != .services && !(kind is any ProbeCondition.Type) }
     }
 
     let conditions: [any Condition]
@@ -28,6 +29,16 @@ public struct Expectation: Sendable, Equatable {
     init(_ conditions: [any Condition]) {
         self.conditions = (conditions.contains { $0 is ExitExpectation } ? [] : [ExitExpectation.status(0)]) + conditions
     }
+
+    /// Returns the services that have to run.
+    package func services(_ fill: Fill) throws -> [ServiceGoal] {
+        try conditions.flatMap { ($0 as? ServicesExpectation)?.goals ?? [] }.map {
+            ServiceGoal(try fill($0.name), replicas: $0.replicas)
+        }
+    }
+
+    /// True if the step asks for the status with which shells report a missing program.
+    package var expectsMissingProgram: Bool { conditions.contains { $0 as? ExitExpectation == .status(127) } }
 
     /// Returns what does not hold for the result of the step's command.
     package func mismatches(_ outcome: Outcome, _ fill: Fill) throws -> [Mismatch] {
@@ -68,7 +79,7 @@ protocol ProbeCondition: Condition {
 }
 
 /// A shell command on the host. Values reach it in the environment, so that no shell parses them.
-package struct Probe {
+package struct Probe: Sendable {
     package let command: String
     package let environment: [String: String]
     package let timeout: Duration
@@ -84,6 +95,9 @@ struct CountExpectation: Sendable, Equatable {
     static func exactly(_ count: Int) -> Self { .init(atLeast: count, atMost: count) }
 
     func holds(for count: Int) -> Bool { count >= atLeast ?? .min && count <= atMost ?? .max }
+
+    /// True if the bounds say that there may be none. Otherwise a condition on each of none proves nothing.
+    var namesZero: Bool { atLeast == 0 || atMost == 0 }
 
     /// `3`, `at least 2`, `at most 4`, `2 to 4`, `any number of`.
     var description: String {

@@ -64,6 +64,12 @@ public struct Fault: Sendable {
         return connections.sparesOwnMachines && !rest.isEmpty ? rest : all
     }
 
+    /// Returns true if the fault only concerns the connections of a machine to itself.
+    public func isVoid(among all: [String]) -> Bool {
+        guard let connections, connections.withoutConnections == nil else { return false }
+        return Set(machines + ends(among: all)).count == 1
+    }
+
     /// Returns the fault as it remains when some machines are healed; nil if nothing remains.
     public func without(_ healed: [String], among all: [String]) -> Fault? {
         var rest = self

@@ -20,6 +20,7 @@ struct LabFileReader {
             machines: machines, variables: variables)
         topology.images = lab.strings("images") ?? []
         topology.imageOrder = lab.bool("standIns") == true ? .standInsFirst : .publicFirst
+        topology.isStrict = lab.bool("strict") ?? false
         topology.steps = readSteps(lab, of: topology)
         return topology
     }

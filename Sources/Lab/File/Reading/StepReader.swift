@@ -20,10 +20,12 @@ struct StepReader {
             for key in ["on", "input", "repeat", "capture"] where reader.has(key) {
                 findings.error(reader.keyNode(key), "\"\(key)\" of \(reader.what) is only allowed with \"run\"")
             }
-            if reader.has("timeout"), !["rewind", "resume"].contains(where: reader.has) {
+            let waitsForServices = reader.raw("expect")?.mapping?["services"] != nil
+            if reader.has("timeout"), !waitsForServices, !["deploy", "rewind", "resume"].contains(where: reader.has) {
                 findings.error(
                     reader.keyNode("timeout"),
-                    "\"timeout\" of \(reader.what) is only allowed with \"run\", \"rewind\" and \"resume\"")
+                    "\"timeout\" of \(reader.what) is only allowed with \"run\", \"deploy\", \"rewind\", \"resume\" and \"services\""
+                )
             }
         }
         var step = Step(
@@ -65,6 +67,7 @@ struct StepReader {
         }
         switch given.first {
         case "run": return readRun(reader)
+        case "deploy": return readDeployment(reader)
         case "fault": return readFault(reader).map { .fault($0) }
         case "wait": return reader.duration("wait").map { .wait($0) }
         case "checkpoint":
@@ -84,8 +87,8 @@ struct StepReader {
             if reader.has("text") || reader.raw("expect").map(hasProbe) ?? false { return .check }
             findings.error(
                 reader.node,
-                "\(reader.what) does nothing: it needs \"run\", \"fault\", \"wait\", \"checkpoint\", \"rewind\", \"suspend\", "
-                    + "\"resume\" or an \"expect\" with \"http\"")
+                "\(reader.what) does nothing: it needs \"run\", \"deploy\", \"fault\", \"wait\", \"checkpoint\", \"rewind\", \"suspend\", "
+                    + "\"resume\" or an \"expect\" with \"http\" or \"services\"")
             return nil
         }
     }
@@ -95,6 +98,19 @@ struct StepReader {
         checkReferences(command, node)
         findings.checkTypography(ofCommand: node)
         return readPlace(reader).map { .run(command, on: $0) }
+    }
+
+    /// Reads one file, a list of them, or a mapping with `files` and `name`.
+    private func readDeployment(_ reader: MappingReader) -> Step.Action? {
+        guard let node = reader["deploy"] else { return nil }
+        let what = "\"deploy\" of \(reader.what)"
+        let settings = node.mapping == nil ? nil : MappingReader(node, what: what, keys: LabKeys.deploy, findings: findings)
+        let files = node.mapping == nil ? findings.strings(node, what) : settings?.strings("files") ?? []
+        guard !files.isEmpty else {
+            findings.error(node, "\(what) names no Compose file")
+            return nil
+        }
+        return .deploy(files, name: settings?.string("name"))
     }
 
     private func readCheckpoint(_ reader: MappingReader, _ key: String) -> String? {
@@ -169,6 +185,7 @@ struct StepReader {
         case .run(let command, _):
             String(command.split(separator: "\n").first?.trimmingPrefix { $0 == " " } ?? "step \(number)")
         case .fault(let fault): "\(fault.verb.rawValue) \(fault.machines.joined(separator: ", "))"
+        case .deploy(let files, _): "deploy \(files.joined(separator: ", "))"
         case .wait(let duration): "wait \(duration.brief)"
         case .checkpoint(let name): "checkpoint \(name)"
         case .rewind(let name): "rewind \(name)"

@@ -4,6 +4,8 @@ import CYaml
 package enum YAMLLimits {
     static let values = 100_000
     static let depth = 64
+    /// For all texts together.
+    static let bytes = 2 << 20
 
     /// Finds the first place where a text exceeds the limits.
     ///
@@ -36,47 +38,60 @@ package enum YAMLLimits {
     }
 
     private struct Scan {
+        struct Size {
+            var values = 0
+            var bytes = 0
+
+            mutating func add(_ other: Size) { (values, bytes) = (values + other.values, bytes + other.bytes) }
+        }
+
         /// A mapping or a list whose end has not been read yet.
         struct Collection {
             var anchor: String?
             var isMapping: Bool
-            /// The number of values before this one.
-            var start: Int
+            /// The size of what comes before it.
+            var start: Size
             /// The number of keys and values, or of entries.
             var children = 0
         }
 
         /// The values so far, with those that aliases repeat.
-        var total = 0
+        var total = Size()
         var open: [Collection] = []
-        /// The number of values behind each anchor.
-        var sizes: [String: Int] = [:]
+        /// By anchor.
+        var sizes: [String: Size] = [:]
 
         mutating func problem(with event: yaml_event_t) -> String? {
             switch event.type {
             case YAML_SCALAR_EVENT:
-                total += 1
-                if let anchor = YAMLLimits.text(event.data.scalar.anchor) { sizes[anchor] = 1 }
+                let size = Size(values: 1, bytes: event.data.scalar.length)
+                total.add(size)
+                if let anchor = YAMLLimits.text(event.data.scalar.anchor) { sizes[anchor] = size }
                 addChild()
             case YAML_ALIAS_EVENT:
-                let size = YAMLLimits.text(event.data.alias.anchor).flatMap { sizes[$0] } ?? 1
-                if size > 1, isKey { return "a key must be a word, not an alias for a list or a mapping" }
-                total += size
+                let size = YAMLLimits.text(event.data.alias.anchor).flatMap { sizes[$0] } ?? Size(values: 1)
+                if size.values > 1, isKey { return "a key must be a word, not an alias for a list or a mapping" }
+                total.add(size)
                 addChild()
             case YAML_SEQUENCE_START_EVENT, YAML_MAPPING_START_EVENT:
                 let isMapping = event.type == YAML_MAPPING_START_EVENT
                 if isKey { return "a key must be a word, not a \(isMapping ? "mapping" : "list")" }
                 let anchor = isMapping ? event.data.mapping_start.anchor : event.data.sequence_start.anchor
                 open.append(Collection(anchor: YAMLLimits.text(anchor), isMapping: isMapping, start: total))
-                total += 1
+                total.values += 1
                 if open.count > YAMLLimits.depth { return "the file is nested more than \(YAMLLimits.depth) levels deep" }
             case YAML_SEQUENCE_END_EVENT, YAML_MAPPING_END_EVENT:
                 guard let ended = open.popLast() else { return nil }
-                if let anchor = ended.anchor { sizes[anchor] = total - ended.start }
+                if let anchor = ended.anchor {
+                    sizes[anchor] = Size(values: total.values - ended.start.values, bytes: total.bytes - ended.start.bytes)
+                }
                 addChild()
             default: break
             }
-            return total > YAMLLimits.values
+            if total.bytes > YAMLLimits.bytes {
+                return "the file has more than \(YAMLLimits.bytes >> 20) MiB of text, including what aliases repeat"
+            }
+            return total.values > YAMLLimits.values
                 ? "the file has more than \(YAMLLimits.values) values, including those that aliases repeat" : nil
         }
 

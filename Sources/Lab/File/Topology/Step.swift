@@ -7,6 +7,8 @@ public struct Step: Sendable, Equatable {
     public enum Action: Sendable, Equatable {
         /// A shell command.
         case run(String, on: Place)
+        /// Deploys Compose files, whose paths are relative to the lab file, and waits until the services run.
+        case deploy([String], name: String?)
         case fault(Fault)
         case wait(Duration)
         /// Saves the state of all machines under a name.
@@ -25,7 +27,7 @@ public struct Step: Sendable, Equatable {
             switch self {
             case .checkpoint, .rewind, .suspend, .resume: "the memory of containers cannot be saved"
             case .fault(let fault): fault.conflictWithContainers
-            case .run, .wait, .check, .type: nil
+            case .run, .deploy, .wait, .check, .type: nil
             }
         }
     }
@@ -46,6 +48,8 @@ public struct Step: Sendable, Equatable {
     public var timeout: Duration
     /// The part for learners; nil if `lab` always does the step itself.
     public var exercise: Exercise?
+    /// True for a script of `lab run --each`.
+    public var isScript = false
 
     public static let defaultTimeout = Duration.seconds(300)
 

@@ -17,6 +17,8 @@ public struct Topology: Sendable {
     /// Images of this computer that the machines need: names, or paths of archives.
     public var images: [String] = []
     public var imageOrder = ImageOrder.publicFirst
+    /// Turns on the strict forms of checks, such as a shell that stops at the first failure.
+    public var isStrict = false
     /// Constants for `${name}` in steps.
     public var variables: [String: String]
     public var steps: [Step]

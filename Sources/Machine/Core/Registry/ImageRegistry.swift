@@ -126,6 +126,21 @@ public struct ImageRegistry: Sendable {
 }
 
 extension Machines {
+    /// Prepares the registry for ``PrivateImages``, which that of a former release does not know.
+    ///
+    /// - Returns: false if another store's registry serves the machines. It only finds the images that all machines get.
+    public func canServePrivateImages() async throws -> Bool {
+        let gateways = store.names().compactMap { try? store.load($0).driver.hostOnlyCIDR?.split(separator: "/").first }
+        for registry in Set(gateways).map({ ImageRegistry(store: store, address: String($0)) }) {
+            if registry.processID != nil {
+                try await registry.ensureRunning()
+            } else if await registry.isOurs(port: ImageOrder.standInsFirst.port) {
+                return false
+            }
+        }
+        return true
+    }
+
     /// Returns a line that names the stand-ins, if machines get them in place of public images.
     public func standInNotice(for order: ImageOrder) async -> String? {
         guard let names = try? ImageCache(store: store).standInNames(), !names.isEmpty else { return nil }

@@ -13,7 +13,9 @@ public enum ImageOrder: String, Codable, Sendable, CaseIterable {
 /// Chooses where an image comes from: the user's own, Docker Hub's, or a stand-in that was built from Debian's packages.
 struct ImageSources: Sendable {
     let hub: HubCache
-    private let loaded: RegistryStorage
+    private let store: MachineStore
+    /// The user's own images. Those of one machine come before those of all.
+    private var loaded: [RegistryStorage]
     /// The stand-ins, and the images that former releases have loaded.
     private let served: RegistryStorage
     private let standInDigests: Set<ContentDigest>
@@ -25,17 +27,25 @@ struct ImageSources: Sendable {
     init(store: MachineStore, standInDigests: Set<ContentDigest>, log: @escaping Log) {
         let cache = ImageCache(store: store)
         hub = HubCache(store: store)
-        loaded = cache.loadedImages
+        self.store = store
+        loaded = [cache.loadedImages]
         served = RegistryStorage(folder: cache.servedImages.folder)
         self.standInDigests = standInDigests
         self.log = log
+    }
+
+    /// Returns the sources of the machine with an address.
+    func forClient(_ address: String) -> ImageSources {
+        var sources = self
+        if let own = PrivateImages(ofClient: address, in: store) { sources.loaded.insert(own.storage, at: 0) }
+        return sources
     }
 
     /// Returns the manifest to which a tag leads.
     ///
     /// - Throws: ``HubClient/Failure`` if there is none.
     func digest(of repository: String, tag: String, order: ImageOrder) async throws -> ContentDigest {
-        if let own = loaded.digest(of: repository, tag: tag) { return own }
+        if let own = loaded.compactMap({ $0.digest(of: repository, tag: tag) }).first { return own }
         let standIn = served.digest(of: repository, tag: tag)
         let isPreferred = order == .standInsFirst || repository == "library/\(Self.ownProgram)"
         if let standIn, isPreferred || !standInDigests.contains(standIn) { return standIn }
@@ -50,16 +60,18 @@ struct ImageSources: Sendable {
     }
 
     /// The file of a manifest or a layer that is on this computer.
-    func file(of digest: ContentDigest) -> URL? { [loaded, served, hub.storage].first { $0.contains(digest) }?.file(of: digest) }
+    func file(of digest: ContentDigest) -> URL? {
+        (loaded + [served, hub.storage]).first { $0.contains(digest) }?.file(of: digest)
+    }
 
     /// The repositories of loaded images and stand-ins.
-    var repositories: [String] { Set(loaded.repositories + served.repositories).sorted() }
+    var repositories: [String] { Set((loaded + [served]).flatMap(\.repositories)).sorted() }
 
-    func tags(of repository: String) -> [String] { Set(loaded.tags(of: repository) + served.tags(of: repository)).sorted() }
+    func tags(of repository: String) -> [String] { Set((loaded + [served]).flatMap { $0.tags(of: repository) }).sorted() }
 }
 
 extension ImageCache {
-    /// The images of `lab load`.
+    /// The images that `lab load` has loaded for all labs.
     var loadedImages: RegistryStorage { RegistryStorage(folder: store.cache.appending(path: "loaded")) }
 
     /// The names of the present stand-ins, without tags.

@@ -1,5 +1,4 @@
 import Foundation
-import Processes
 
 /// An image from this computer in the registry of the machines.
 public struct LoadedImage: Sendable, Equatable {
@@ -10,7 +9,25 @@ public struct LoadedImage: Sendable, Equatable {
     /// A name under which machines can pull it in any case.
     public var mirrorName: String { "\(Self.repository(of: name)):\(Self.tag(of: name))" }
 
-    public init(name: String) { self.name = name }
+    /// The digest of its manifest, by which machines pull exactly this build.
+    public var digest: String
+    /// The digest of its configuration, which the engine shows as the image's ID.
+    public var id: String
+    /// The time at which it was loaded.
+    public var date: Date
+
+    public init(name: String, digest: String = "", id: String = "", date: Date = Date()) {
+        (self.name, self.digest, self.id, self.date) = (name, digest, id, date)
+    }
+
+    /// A reference that leads to this build, whatever other registries have.
+    public var exactName: String { "\(isOnMirror ? name : mirrorName)@\(digest)" }
+
+    /// Returns true if an engine's ID of an image stands for this build. Engines with containerd's store use the manifest's digest.
+    public func hasID(_ other: String) -> Bool { other == id || other == digest }
+
+    /// Returns a name with the tag `latest` if it has none.
+    public static func tagged(_ name: String) -> String { name.hasSuffix(":\(tag(of: name))") ? name : "\(name):latest" }
 
     /// The host name that begins an image's name; nil for Docker Hub.
     static func registry(of name: String) -> String? {
@@ -36,65 +53,5 @@ public struct LoadedImage: Sendable, Equatable {
     static func tag(of name: String) -> String {
         let last = name[(name.lastIndex(of: "/") ?? name.startIndex)...]
         return last.firstIndex(of: ":").map { String(last[last.index(after: $0)...]) } ?? "latest"
-    }
-}
-
-/// Adds images to the storage of the registry. Machines cannot write there, and neither can a client of the registry.
-public struct ImageLoader: Sendable {
-    let cache: ImageCache
-
-    public init(store: MachineStore) { cache = ImageCache(store: store) }
-
-    /// Adds all images of an archive that `docker save` or `podman save` has written.
-    ///
-    /// - Throws: `MachineError.failed` if it is no such archive, names no image, or contains one for another architecture.
-    public func load(_ archive: URL) async throws -> [LoadedImage] {
-        struct List: Decodable { var Tags: [String]? }
-        let list = try await skopeo(["list-tags", "docker-archive:\(archive.path)"], reading: archive)
-        let names = try JSONDecoder().decode(List.self, from: Data(list.utf8)).Tags ?? []
-        guard !names.isEmpty else {
-            throw MachineError.failed("\(archive.path) names no image: save it by its name, as in \"docker save shop:dev\"")
-        }
-        for name in names { try await add(name, from: archive) }
-        return names.map { LoadedImage(name: $0) }
-    }
-
-    private func add(_ name: String, from archive: URL) async throws {
-        let work = FileManager.default.temporaryDirectory.appending(path: "image-\(UUID().uuidString)")
-        defer { try? FileManager.default.removeItem(at: work) }
-        _ = try await skopeo(
-            [
-                "--insecure-policy", "copy", "--quiet", "--format", "v2s2", "docker-archive:\(archive.path):\(name)",
-                "dir:\(work.path)",
-            ],
-            reading: archive)
-        let file = work.appending(path: "manifest.json")
-        let blobs = ImageManifest(file: file)?.blobs.compactMap { ContentDigest($0.digest) } ?? []
-        guard let configuration = blobs.first else { throw MachineError.failed("skopeo wrote no manifest for \(name)") }
-        try checkArchitecture(work.appending(path: configuration.hex), of: name)
-        let (storage, digest) = (cache.loadedImages, try ContentDigest(ofFile: file))
-        for blob in blobs { try storage.add(work.appending(path: blob.hex), as: blob) }
-        try storage.add(file, as: digest)
-        // Last, so that the registry never serves a part of the image.
-        try storage.setTag(LoadedImage.tag(of: name), of: LoadedImage.repository(of: name), to: digest)
-    }
-
-    private func checkArchitecture(_ configuration: URL, of name: String) throws {
-        struct Configuration: Decodable { var architecture: String? }
-        let architecture = try JSONDecoder().decode(Configuration.self, from: Data(contentsOf: configuration)).architecture
-        let own = Architecture.host.dockerName
-        guard let architecture, architecture != own else { return }
-        throw MachineError.failed(
-            "\(name) is an image for \(architecture), and the machines have \(own) processors: build it with --platform linux/\(own)"
-        )
-    }
-
-    private func skopeo(_ arguments: [String], reading archive: URL) async throws -> String {
-        guard Command.path(of: "skopeo") != nil else {
-            throw MachineError.failed("loading images needs the program skopeo: sudo apt install skopeo")
-        }
-        do { return try await Command("skopeo", arguments).output() } catch CommandError.failed(_, _, let message) {
-            throw MachineError.failed("cannot read the images in \(archive.path): \(message.split(separator: "\n").last ?? "")")
-        }
     }
 }

@@ -109,7 +109,9 @@ public final class RegistryServer: Sendable {
                 var parts = inbound.makeAsyncIterator()
                 guard count <= Self.connectionsPerMachine, case .head(let head) = try? await parts.next() else { return }
                 timeout.cancel()
-                try await RegistryResponse(request: head, sources: sources, order: order, writer: outbound, log: log).send()
+                try await RegistryResponse(
+                    request: head, sources: sources.forClient(machine), order: order, writer: outbound, log: log
+                ).send()
                 // Closing would discard what is not sent yet, so the machine closes first.
                 let linger = channel.eventLoop.scheduleTask(in: .seconds(300)) { channel.close(promise: nil) }
                 defer { linger.cancel() }

@@ -124,6 +124,10 @@ struct RegistryStorage: Sendable {
         try Data(digest.description.utf8).write(to: file, options: .atomic)
     }
 
+    func removeTag(_ tag: String, of repository: String) throws {
+        try FileManager.default.removeItem(at: tagFolder(repository).appending(path: tag))
+    }
+
     private func tagFolder(_ repository: String) -> URL { root.appending(path: "repositories/\(repository)/_manifests/tags") }
 
     private func link(_ repository: String, _ tag: String) -> URL { tagFolder(repository).appending(path: "\(tag)/current/link") }

@@ -14,9 +14,54 @@ struct StackStatusTests {
     }
 
     private func task(_ state: String, desired: String = "running", error: String? = nil, exit: Int? = nil) -> SwarmTask {
-        SwarmTask(
+        var task = SwarmTask(
             id: "\(state)\(error ?? "")", serviceID: "s",
             status: .init(state: state, error: error, container: exit.map { .init(exitCode: $0) }), desiredState: desired)
+        task.spec = service().spec.taskTemplate
+        return task
+    }
+
+    @Test func `a task has to outlive those that failed before it`() {
+        var crashed = task("failed", desired: "shutdown", error: "task: non-zero exit (1)")
+        (crashed.createdAt, crashed.status.timestamp) = (Timestamp(nanoseconds: 0), Timestamp(nanoseconds: 9_000_000_000))
+        func status(after seconds: Int) -> StackStatus {
+            StackStatus(services: [service()], tasks: [crashed, task("running")]) { _ in .seconds(seconds) }
+        }
+        #expect(!status(after: 8).isComplete && status(after: 8).services[0].isOnProbation)
+        #expect(status(after: 12).isComplete)
+        #expect(
+            status(after: 12).services[0].earlierFailures
+                == "1 of its tasks failed before, the last with: task: non-zero exit (1)")
+    }
+
+    @Test func `tasks of a former spec do not count, and empty values make no other spec`() {
+        var (old, alike) = (task("running"), task("running"))
+        old.spec.container?.image = "shop:old"
+        alike.spec.container?.labels = [:]
+        #expect(!StackStatus(services: [service()], tasks: [old]).isComplete)
+        #expect(!StackStatus(services: [service()], tasks: [old, alike]).isComplete)
+        #expect(StackStatus(services: [service()], tasks: [alike]).isComplete)
+    }
+
+    @Test(arguments: [("updating", false), ("paused", true), ("rollback_paused", true), ("rollback_completed", true)])
+    func `a service does not run while its update has not reached its goal`(state: String, isStuck: Bool) {
+        var updated = service()
+        updated.updateStatus = .init(state: state)
+        let status = StackStatus(services: [updated], tasks: [task("running")])
+        #expect(!status.isComplete && status.services[0].isStuck == isStuck)
+    }
+
+    @Test func `a rollback by command is no failure`() {
+        var returned = service()
+        (returned.updateStatus, returned.previousSpec) = (.init(state: "rollback_completed"), service(2).spec)
+        #expect(StackStatus(services: [returned], tasks: [task("running")]).isComplete)
+    }
+
+    @Test(arguments: [1, 2, 3]) func `a number of replicas has to be exact`(count: Int) {
+        let tasks = [task("running"), task("running"), task("pending", error: "no suitable node")]
+        #expect(
+            StackStatus(services: [service(3)], tasks: tasks, replicas: ["s": count]) { _ in .seconds(5) }.isComplete
+                == (count == 2))
     }
 
     @Test func `a stack is complete when all tasks run`() {
@@ -79,5 +124,12 @@ struct StackStatusTests {
             services: [service()], tasks: [task("pending", error: "no suitable node (1 node not available)")])
         #expect(status.hasFailed)
         #expect(status.services[0].reason == "no suitable node (1 node not available)")
+    }
+}
+
+extension StackStatus {
+    /// - Parameter new: the IDs of tasks that have only just started.
+    fileprivate init(services: [SwarmService], tasks: [SwarmTask], new: Set<String> = []) {
+        self.init(services: services, tasks: tasks, replicas: [:]) { new.contains($0.id) ? .zero : .seconds(5) }
     }
 }

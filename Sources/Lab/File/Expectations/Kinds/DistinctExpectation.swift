@@ -31,6 +31,12 @@ extension DistinctExpectation: Condition {
             let actual = "there are \(seen.count) in \(values.count) matches: \(seen.prefix(12).joined(separator: ", "))"
             return [Mismatch(expected: "\(count.description) different values of /\(pattern.text)/", actual: actual)]
         }
+        if values.isEmpty, !count.namesZero {
+            return [Mismatch(expected: "values of /\(pattern.text)/", actual: "there are none")]
+        }
+        if rotating, !values.isEmpty, values.count == seen.count {
+            return [Mismatch(expected: "the \(seen.count) values to repeat in the same order", actual: "none of them repeats")]
+        }
         guard rotating, let odd = values.indices.first(where: { values[$0] != seen[$0 % seen.count] }) else { return [] }
         let actual = "number \(odd + 1) is \(values[odd]), not \(seen[odd % seen.count])"
         return [Mismatch(expected: "the \(seen.count) values to repeat in the same order", actual: actual)]

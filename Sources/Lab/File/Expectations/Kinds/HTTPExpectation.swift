@@ -4,6 +4,8 @@ import Processes
 /// Conditions on the response of a web server to a request from the host. A missing response is a mismatch.
 struct HTTPExpectation {
     var url: String
+    /// Replaces the header `Host`, for a proxy that routes by names.
+    var host: String?
     var status = 200
     var contains: [String] = []
     var patterns: [String] = []
@@ -12,7 +14,7 @@ struct HTTPExpectation {
 }
 
 extension HTTPExpectation: ProbeCondition {
-    private static let keys = ["url", "status", "contains", "pattern", "timeout"]
+    private static let keys = ["url", "host", "status", "contains", "pattern", "timeout"]
     static let mappings = ["http": keys]
 
     init?(_ key: String, of expect: MappingReader, _ reader: ExpectationReader) {
@@ -24,16 +26,20 @@ extension HTTPExpectation: ProbeCondition {
             reader.findings.error(node, "\"url\" of \(http.what) must be an http or https address, not \"\(url)\"")
         }
         self.init(
-            url: url, status: http.integer("status", in: 100...599) ?? 200, contains: reader.texts(http, "contains"),
+            url: url, host: reader.texts(http, "host").first, status: http.integer("status", in: 100...599) ?? 200,
+            contains: reader.texts(http, "contains"),
             patterns: reader.patterns(http), timeout: http.duration("timeout") ?? .seconds(10))
     }
 
-    var texts: [String] { [url] + contains + patterns }
+    var texts: [String] { [url, host ?? ""] + contains + patterns }
 
     func probe(_ fill: Fill) throws -> Probe {
         Probe(
             command: ShellScript(PackageResources.request_sh).text,
-            environment: ["LAB_URL": try fill(url), "LAB_TIMEOUT": String(format: "%.3f", timeout.seconds)],
+            environment: [
+                "LAB_URL": try fill(url), "LAB_HOST_HEADER": try host.map(fill)?.filter { !$0.isNewline } ?? "",
+                "LAB_TIMEOUT": String(format: "%.3f", timeout.seconds),
+            ],
             timeout: timeout + .seconds(10))
     }
 

@@ -61,6 +61,9 @@ struct RowExpectation: Sendable, Equatable {
         guard count.holds(for: rows.count) else {
             return [Mismatch(expected: "\(count.description) \(which)", actual: "there are \(rows.count)")]
         }
+        if let cell = cells.first, rows.isEmpty, !count.namesZero {
+            return [Mismatch(expected: "\(cell.description) in \(which)", actual: "there are no such rows")]
+        }
         return try rows.flatMap { row in
             try cells.filter { try !$0.holds(in: row, of: table, fill) }.map { cell in
                 let (value, name) = (table.cell(row, cell.column) ?? "", row.first { !$0.isEmpty } ?? "")

@@ -94,6 +94,9 @@ extension LinesExpectation {
             let but = matching == nil ? "there are \(lines.count)" : "there are \(lines.count) of \(all.count) lines"
             found.append(Mismatch(expected: words, actual: but))
         }
+        if let each, lines.isEmpty, found.isEmpty, !count.namesZero {
+            found.append(Mismatch(expected: "lines in \(subject) that match /\(each.text)/", actual: "there are none"))
+        }
         if let each, let odd = lines.first(where: { !each.matches($0) }) {
             found.append(Mismatch(expected: "every line in \(subject) to match /\(each.text)/", actual: "one is \(odd.quoted())"))
         }

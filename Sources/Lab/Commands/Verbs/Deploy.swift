@@ -1,0 +1,45 @@
+import ArgumentParser
+import Foundation
+import LabCompose
+import LabCore
+import LabFile
+
+struct Deploy: LabVerb {
+    static let configuration = CommandConfiguration(
+        abstract: "Deploy a Compose file on a lab that is up, as lab try does, and wait until every service runs.",
+        discussion: """
+            A second deployment updates the services. Exit status: 0 if all services run, 1 if not, 2 if the file cannot be deployed.
+            """)
+
+    @OptionGroup var options: LabOptions
+
+    @Option(
+        name: [.customShort("c"), .customLong("compose-file")],
+        help: ArgumentHelp("A Compose file; later ones override earlier ones.", valueName: "file"),
+        completion: .file(extensions: ["yaml", "yml"]))
+    var files: [String]
+
+    @Option(help: "Name of the stack. (default: that in the file, or of its folder)")
+    var name: String?
+
+    @Option(help: ArgumentHelp("Time limit for the services to start. (default: 5m)", valueName: "time"))
+    var timeout: TimeArgument?
+
+    @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
+    var lab: String?
+
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: files, writes: [], relay: .output) }
+
+    func run() async throws {
+        let progress = ProgressPrinter(file: "")
+        defer { progress.finish() }
+        let lab = try await options.workspace(lab) { progress($0) }
+        let stack = try Stack(
+            files.map { URL(filePath: $0) }, name: name, environment: CommandContext.current.environment,
+            manager: lab.topology.managers.first?.name)
+        let status = try await StackDeployment(lab, stack: stack, timeout: timeout?.duration ?? .seconds(300)).run()
+        progress.finish()
+        try await status.print(in: lab)
+        if !status.isComplete { throw ExitCode(1) }
+    }
+}

@@ -1,0 +1,43 @@
+import ArgumentParser
+import LabCore
+import LabFile
+
+struct Wait: LabVerb {
+    static let configuration = CommandConfiguration(
+        abstract: "Wait until a service runs steadily.", usage: "lab wait [<options>] [<lab>] <service>",
+        discussion: "Exit status: 0 if it runs, 1 if not, 2 if no manager answers.")
+
+    @OptionGroup var options: LabOptions
+
+    @Option(help: "The number of running tasks. (default: what the service asks for)")
+    var replicas: UInt16?
+
+    @Option(help: ArgumentHelp("Time limit for the tasks to start. (default: 1m)", valueName: "time"))
+    var timeout: TimeArgument?
+
+    @Argument(help: ArgumentHelp("The lab, which may be left out, and the service.", valueName: "names"))
+    var names: [String]
+
+    private var lab: String? { LabOptions.split(names, least: 1).lab }
+
+    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
+
+    func validate() throws {
+        guard (1...2).contains(names.count) else { throw ValidationError("Name one service: lab wait [<lab>] <service>") }
+    }
+
+    func run() async throws {
+        let progress = ProgressPrinter(file: "")
+        defer { progress.finish() }
+        let lab = try await options.workspace(lab) { progress($0) }
+        guard try options.store.load(lab.name) != nil else {
+            throw LabError("lab \"\(lab.name)\" is not up (\(lab.command("up")))")
+        }
+        let goal = ServiceGoal(names[names.count - 1], replicas: replicas.map(Int.init))
+        var wait = ServiceWait(lab, for: .services([goal]), timeout: timeout?.duration ?? .seconds(60))
+        let status = try await wait.run()
+        progress.finish()
+        try await status.print(in: lab)
+        if !status.isComplete { throw ExitCode(1) }
+    }
+}

@@ -1,0 +1,79 @@
+import Foundation
+import LabFile
+import MachineCore
+import Processes
+
+/// An image on this computer.
+public enum LocalImage: Sendable {
+    case archive(URL)
+    /// An image of `docker` or `podman`.
+    case built(String, engine: String)
+
+    /// Returns nil if neither Docker nor Podman has an image of this name.
+    init?(built name: String) async {
+        for engine in ["docker", "podman"] {
+            var command = Processes.Command(engine, ["image", "inspect", "--format", "{{.Id}}", "--", LoadedImage.tagged(name)])
+            command.timeout = .seconds(30)
+            guard let result = try? await command.run(), result.succeeded else { continue }
+            self = .built(name, engine: engine)
+            return
+        }
+        return nil
+    }
+
+    /// Finds archives, and images of Docker or Podman.
+    ///
+    /// - Parameter folder: the one to which paths are relative.
+    /// - Throws: ``LabError`` if an image is nowhere.
+    public static func find(_ names: [String], in folder: URL) async throws -> [LocalImage] {
+        var found: [LocalImage] = []
+        for name in names {
+            let file = folder.resolving(name)
+            guard let image = file.isFile ? .archive(file) : await LocalImage(built: name) else {
+                throw LabError(
+                    "there is no image \"\(name)\" in Docker or Podman here, and no such file: build it first, "
+                        + "for example with docker build --tag \(name) ."
+                        + (await dockerProblem().map { "\nDocker says: \($0)" } ?? ""))
+            }
+            found.append(image)
+        }
+        return found
+    }
+
+    /// Returns why an installed Docker does not answer, for example because the user may not use it.
+    static func dockerProblem() async -> String? {
+        var command = Processes.Command("docker", ["version"])
+        command.timeout = .seconds(30)
+        do {
+            let result = try await command.run()
+            return result.succeeded ? nil : result.errorText.nonEmptyLines.last
+        } catch CommandError.timedOut { return "nothing within 30 s" } catch { return nil }
+    }
+
+    /// Writes an image of Docker or Podman to an archive.
+    public static func save(_ image: String, from engine: String, to archive: String) async throws {
+        let format = engine == "podman" ? ["--format", "docker-archive"] : []
+        // Through a pipe, because a Docker from a snap has a /tmp of its own. Without a tag, Docker would save all of them.
+        let saving =
+            ["-o", "pipefail", "-c", #""$@" | cat >"$0""#, archive, engine, "image", "save"] + format + [
+                LoadedImage.tagged(image)
+            ]
+        let result = try await Processes.Command("bash", saving).run()
+        guard result.succeeded else {
+            throw LabError("cannot save the image \(image): \(result.errorText.nonEmptyLines.last ?? "")")
+        }
+    }
+
+    /// Calls `body` with an archive of the image.
+    func withArchive<Result>(_ events: LabEvents, _ body: (URL) async throws -> Result) async throws -> Result {
+        switch self {
+        case .archive(let file): return try await body(file)
+        case .built(let name, let engine):
+            events(.note("Reading \(name) from \(engine)"))
+            let archive = FileManager.default.temporaryDirectory.appending(path: "lab-image-\(UUID().uuidString).tar")
+            defer { try? FileManager.default.removeItem(at: archive) }
+            try await Self.save(name, from: engine, to: archive.path)
+            return try await body(archive)
+        }
+    }
+}

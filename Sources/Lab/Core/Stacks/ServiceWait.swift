@@ -1,0 +1,159 @@
+import DockerAPI
+import Foundation
+import LabFile
+import MachineCore
+import Processes
+
+/// Watches services until they run steadily, and checks that they run the builds that were loaded for the lab.
+public struct ServiceWait {
+    public enum Selection: Sendable {
+        /// All services of a new stack. The wait ends early if they fail.
+        case stack(String)
+        /// Services that may be recovering from a fault. The wait only ends early if an update has failed.
+        case services([ServiceGoal])
+    }
+
+    private struct Sample {
+        let nodes: [SwarmNode]
+        let services: [SwarmService]
+        let tasks: [SwarmTask]
+    }
+
+    private let lab: Workspace
+    private let selection: Selection
+    private let deadline: SuspendingClock.Instant
+    private var manager: String?
+    /// The instants at which tasks were first seen running, by their IDs.
+    private var starts: [String: SuspendingClock.Instant] = [:]
+
+    /// The label with the name of the stack.
+    static let stackLabel = "com.docker.stack.namespace"
+
+    /// - Parameter timeout: for the tasks to start. Tasks that run then get the time to prove that they stay.
+    public init(_ lab: Workspace, for selection: Selection, timeout: Duration) {
+        (self.lab, self.selection, deadline) = (lab, selection, .now + timeout)
+    }
+
+    /// - Returns: the last state of the services.
+    /// - Throws: ``LabError`` if no manager answers in the end.
+    public mutating func run() async throws -> StackStatus {
+        var (failedChecks, shown) = (0, "")
+        while true {
+            if let sample = try await sample() {
+                let status = judge(sample)
+                // The swarm needs a moment to create and to replace tasks.
+                failedChecks = isHopeless(status) ? failedChecks + 1 : 0
+                let mayProve = status.services.allSatisfy { $0.isComplete || $0.isOnProbation } && !status.services.isEmpty
+                if status.isComplete || failedChecks == 6 || .now >= deadline && !mayProve {
+                    return try await explained(try await withBuildsChecked(status, sample))
+                }
+                let progress = status.services.map { "\($0.name) \($0.running)/\($0.wanted)" }.joined(separator: ", ")
+                if progress != shown { lab.events(.note("Services: \(progress)")) }
+                shown = progress
+            }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+    }
+
+    /// Returns nil if no manager answers, and there is time to try again.
+    private mutating func sample() async throws -> Sample? {
+        // Emulated machines need seconds for an answer.
+        let limit = min(max(deadline - .now, lab.topology.isLight ? .seconds(5) : .seconds(15)), .seconds(30))
+        do {
+            if manager == nil { manager = try await lab.answeringManager(within: limit) }
+            let swarm = try await lab.fleet.swarm(of: manager ?? "")
+            return try await withTimeout(limit) {
+                Sample(nodes: try await swarm.nodes(), services: try await swarm.services(), tasks: try await swarm.tasks())
+            }
+        } catch {
+            try Task.checkCancellation()
+            guard .now < deadline else { throw manager.map { LabError("the manager \($0) does not answer: \(error)") } ?? error }
+            manager = nil
+            return nil
+        }
+    }
+
+    private mutating func judge(_ sample: Sample) -> StackStatus {
+        let (now, lost) = (SuspendingClock.now, Set(sample.nodes.filter { !$0.isReady }.map(\.id)))
+        let tasks = sample.tasks.filter { !lost.contains($0.nodeID ?? "") }
+        for task in tasks where task.status.state == "running" && starts[task.id] == nil { starts[task.id] = now }
+        var (services, replicas, missing) = ([SwarmService](), [String: Int](), [StackStatus.Service]())
+        switch selection {
+        case .stack(let name): services = sample.services.filter { $0.spec.labels?[Self.stackLabel] == name }
+        case .services(let goals):
+            for goal in goals {
+                let named = sample.services.first { $0.spec.name == goal.name }
+                if let service = named ?? sample.services.first(where: { goal.name.count >= 12 && $0.id.hasPrefix(goal.name) }) {
+                    services.append(service)
+                    replicas[service.id] = goal.replicas
+                } else {
+                    let known = sample.services.compactMap(\.spec.name).sorted().prefix(20).joined(separator: ", ")
+                    let reason = "there is no such service" + (known.isEmpty ? "" : ", only \(known)")
+                    missing.append(.init(name: goal.name, running: 0, wanted: goal.replicas ?? 1, reason: reason))
+                }
+            }
+        }
+        var status = StackStatus(services: services, tasks: tasks, replicas: replicas) { now - starts[$0.id, default: now] }
+        status.services += missing
+        return status
+    }
+
+    private func isHopeless(_ status: StackStatus) -> Bool {
+        if case .stack = selection { status.hasFailed } else { status.services.contains(where: \.isStuck) }
+    }
+
+    /// Asks each node for the image of each task whose name was loaded. Nodes prefer a published image of the same name.
+    private func withBuildsChecked(_ status: StackStatus, _ sample: Sample) async throws -> StackStatus {
+        var status = status
+        let machines = try await lab.machines()
+        for (index, judged) in status.services.enumerated() where judged.isComplete {
+            guard let service = sample.services.first(where: { $0.spec.name == judged.name }),
+                let name = service.spec.taskTemplate.container?.image?.prefix(while: { $0 != "@" }),
+                let build = lab.store.images(of: lab.name).image(named: String(name))
+            else { continue }
+            let tasks = sample.tasks.filter { $0.serviceID == service.id && $0.isWanted && $0.status.state == "running" }
+            for node in sample.nodes where node.isReady {
+                let containers = tasks.filter { $0.nodeID == node.id }.compactMap(\.status.container?.id)
+                guard !containers.isEmpty else { continue }
+                let machine = machines.first { $0.address == node.status.address }?.name ?? node.hostname
+                guard machines.contains(where: { $0.name == machine }) else { continue }
+                let images = try await text(
+                    of: "docker inspect --format '{{.Image}}' -- \(ShellWord.quote(all: containers))", on: machine)
+                guard images.count != containers.count || !images.allSatisfy(build.hasID) else { continue }
+                status.services[index].reason =
+                    "\(machine) does not run the build of \(name) that was loaded: deploy with lab deploy, or use the image \(build.exactName)"
+            }
+        }
+        return status
+    }
+
+    private func explained(_ status: StackStatus) async throws -> StackStatus {
+        var status = status
+        for (index, service) in status.services.enumerated() {
+            guard let task = service.failedTask, let manager else { continue }
+            let command = "timeout 20 docker service logs --raw --tail 5 -- \(ShellWord.quote(task)) 2>&1 | tail --bytes 4000"
+            status.services[index].output = ((try? await text(of: command, on: manager)) ?? []).suffix(5).map {
+                String($0.prefix(300))
+            }
+        }
+        return status
+    }
+
+    private func text(of command: String, on machine: String) async throws -> [String] {
+        try await lab.fleet.run(command, on: machine, input: nil, timeout: .seconds(60), output: { _, _ in }).text.nonEmptyLines
+    }
+}
+
+extension StackStatus {
+    /// The services that do not run, as the failures of a step.
+    var mismatches: [Mismatch] {
+        guard !services.isEmpty else { return [Mismatch(expected: "services to run", actual: "there are none")] }
+        return services.compactMap { service in
+            service.reason.map { reason in
+                Mismatch(
+                    expected: "service \(service.name) to run (\(service.running)/\(service.wanted))",
+                    actual: ([reason] + service.output.map { "| \($0)" }).joined(separator: "\n"))
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+import Foundation
+import LabCompose
+import LabFile
+import Processes
+
+/// Deploys a stack with the builds of this computer, and waits until all services run or have failed.
+///
+/// The `docker` client is that of a manager: this computer may have none, or one that reads other files.
+public struct StackDeployment: Sendable {
+    private let lab: Workspace
+    private let stack: Stack
+    private let timeout: Duration
+
+    /// - Parameter lab: is up.
+    public init(_ lab: Workspace, stack: Stack, timeout: Duration) {
+        (self.lab, self.stack, self.timeout) = (lab, stack, timeout)
+    }
+
+    /// - Parameter anew: removes an earlier deployment first, with its configs and secrets, which cannot change. Volumes and networks
+    ///   stay. Otherwise the services are updated.
+    /// - Returns: the last state of the services.
+    /// - Throws: ``LabError`` if the stack is refused.
+    public func run(anew: Bool = false) async throws -> StackStatus {
+        let manager = try await lab.answeringManager(within: .seconds(60))
+        if anew { try await removeEarlier(on: manager) }
+        for remark in stack.remarks { lab.events(.note(remark)) }
+        try await checkOriginal(on: manager)
+        var stack = stack
+        stack.replaceImages(with: try await ImageLoad(lab).loadWhereLocal(stack.images, for: lab.name))
+        try await StackMounts(lab: lab, sources: stack.mounts).copy(anew: anew)
+        for network in stack.externalNetworks {
+            // Fails if the swarm has it already.
+            let created = try await run(
+                "docker network create --driver overlay --attachable -- \(ShellWord.quote(network))", on: manager)
+            if created.succeeded { lab.events(.note("Created the external network \(network)")) }
+        }
+        try await deploy(stack, on: manager)
+        var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
+        return try await wait.run()
+    }
+
+    private func removeEarlier(on manager: String) async throws {
+        let script = ShellScript(PackageResources.remove_stack_sh).text(with: ["\(ServiceWait.stackLabel)=\(stack.name)"])
+        let removed = try await run(script, on: manager)
+        guard removed.succeeded else {
+            throw LabError(
+                "cannot remove the earlier stack: \(removed.errorText.trimmed)\nStart anew after \(lab.command("down"))")
+        }
+    }
+
+    /// Says if production would need other files.
+    private func checkOriginal(on manager: String) async throws {
+        let variables = stack.original.variables.map { "\($0)=\($1)\u{0}" }.joined()
+        let arguments = ([variables] + stack.original.texts).map { Data($0.utf8).base64EncodedString() }
+        let checked = try await run(ShellScript(PackageResources.check_stack_sh).text(with: arguments), on: manager)
+        // The manager does not have the files of `env_file`, which the client reads after its checks.
+        let refusal = checked.succeeded || checked.errorText.contains("no such file") ? nil : checked.errorText.nonEmptyLines.last
+        guard let reason = refusal ?? stack.original.obstacles.first else { return }
+        lab.events(
+            .note("docker stack deploy would refuse the original (\(reason.prefix(200))); lab try --print shows what it accepts"))
+    }
+
+    private func deploy(_ stack: Stack, on manager: String) async throws {
+        let files = stack.attachments.merging(["stack.yaml": Data(try stack.text().utf8)]) { $1 }
+        let arguments = [stack.name] + files.flatMap { [$0, $1.base64EncodedString()] }
+        let deployed = try await run(ShellScript(PackageResources.deploy_stack_sh).text(with: arguments), on: manager)
+        guard deployed.succeeded else {
+            let hint = "\nIf something is missing in the new swarm: keep the swarm with --keep, create it there, and try again"
+            let isHelpful = lab.isTemporary && deployed.errorText.contains("not found")
+            throw LabError("the stack is refused: \(deployed.errorText.trimmed)" + (isHelpful ? hint : ""))
+        }
+        for line in deployed.errorText.nonEmptyLines {
+            // The client logs some warnings with their time and level.
+            lab.events(.note(line.firstMatch(of: #/ msg="(.*)"$/#).map { String($0.1) } ?? line))
+        }
+    }
+
+    private func run(_ script: String, on manager: String) async throws -> CommandResult {
+        try await lab.fleet.run("bash", on: manager, input: Data(script.utf8), timeout: .seconds(300), output: { _, _ in })
+    }
+}
+
+extension Stack {
+    /// Reads Compose files for a swarm. Stacks often name the manager on which they are deployed, as `HOSTNAME`.
+    public init(_ files: [URL], name: String? = nil, environment: [String: String], manager: String?) throws {
+        var environment = environment
+        environment["HOSTNAME"] = manager ?? environment["HOSTNAME"]
+        try self.init(files, name: name, environment: environment)
+    }
+}
+
+extension Workspace {
+    /// Reads the Compose files of a step.
+    func stack(_ files: [String], name: String?, environment: [String: String]) throws -> Stack {
+        try Stack(
+            files.map(file.deletingLastPathComponent().resolving), name: name, environment: environment,
+            manager: topology.managers.first?.name)
+    }
+}

@@ -1,7 +1,6 @@
 """Tests of own images and Compose files on light machines. `make test-pytest` runs them in a test environment."""
 
 import subprocess
-import uuid
 from pathlib import Path
 
 import pytest
@@ -23,6 +22,8 @@ services:
     configs: [motd]
     command: [sh, -c, 'test "$$GREETING" = hello && grep hello /motd']
   reader: {image: busybox, command: 'sh -c "grep hello /conf/motd && sleep 600"', volumes: ['./conf:/conf:ro'], networks: [shared]}
+  bound: {image: busybox, entrypoint: [], command: 'sh -c "grep hello /d/motd && sleep 600"', volumes: ['data:/d']}
+volumes: {data: {driver_opts: {type: none, o: bind, device: ./conf}}}
 configs: {motd: {content: $GREETING}}
 networks: {shared: {external: true}}
 """
@@ -36,13 +37,15 @@ def test_a_compose_file_runs_as_it_is(tmp_path: Path) -> None:
     file = tmp_path / "compose.yaml"
     file.write_text(COMPOSE)
     (tmp_path / ".env").write_text('GREETING="hello"\n')
-    (tmp_path / "conf").mkdir()
+    (tmp_path / "conf.prod").mkdir()
+    (tmp_path / "conf").symlink_to("conf.prod")
     (tmp_path / "conf" / "motd").write_text("hello\n")
     done = attempt(file)
     assert done.returncode == 0, done.stderr
     assert "shop_web runs (1/1)  http://192.168." in done.stdout
     assert "shop_cache runs (1/1)" in done.stdout
     assert "shop_reader runs (1/1)" in done.stdout
+    assert "shop_bound runs (1/1)" in done.stdout
     assert "shop_migrate has finished (1/1)" in done.stdout
 
 
@@ -60,45 +63,43 @@ def test_services_that_do_not_run_say_why(tmp_path: Path) -> None:
         assert reason in done.stdout
 
 
-def test_machines_pull_a_loaded_image_by_its_name(swarm: Swarm, tmp_path: Path) -> None:
+def test_machines_pull_a_loaded_image_by_its_name(shared: Swarm, tmp_path: Path) -> None:
     archive = tmp_path / "shop.tar"
-    # The registry keeps the images of earlier runs.
-    tag = uuid.uuid4().hex
-    builder, other = swarm["manager-1"], swarm["worker-1"]
-    other.fail(f"docker pull shop:{tag}")
-    builder.succeed(f"docker pull -q whoami && docker tag whoami shop:{tag} && docker save -o shop.tar shop:{tag}")
+    builder, other = shared["manager-1"], shared["worker-1"]
+    other.fail("docker pull shop:dev")
+    builder.succeed("docker pull -q whoami && docker tag whoami shop:dev && docker save -o shop.tar shop:dev")
     builder.copy_from_machine("shop.tar", archive)
-    swarm.load(str(archive))
-    other.succeed(f"docker pull shop:{tag}")
+    shared.load(str(archive))
+    other.succeed("docker pull shop:dev")
     # A registry in the name: the machines have the image already.
     builder.succeed("docker tag whoami ghcr.io/acme/shop:1 && docker save -o acme.tar ghcr.io/acme/shop:1")
     builder.copy_from_machine("acme.tar", archive)
-    swarm.load(str(archive))
+    shared.load(str(archive))
     other.succeed("docker image inspect ghcr.io/acme/shop:1")
 
 
-def test_machines_are_as_tutorials_and_tools_expect(swarm: Swarm, tmp_path: Path) -> None:
-    machine = swarm["worker-1"]
+def test_machines_are_as_tutorials_and_tools_expect(shared: Swarm, tmp_path: Path) -> None:
+    machine = shared["worker-1"]
     assert machine.succeed("ssh manager-1 hostname").strip().endswith("manager-1")
     # Fixes come there first.
     machine.succeed("grep -rq security /etc/apt/sources.list /etc/apt/sources.list.d")
     # The evidence of a failed test.
-    folder = swarm.evidence("a/test", 3600, str(tmp_path))
+    folder = shared.evidence("a/test", 3600, str(tmp_path))
     assert folder == tmp_path / "a-test"
     assert "Leader" in (folder / "swarm.txt").read_text()
     assert "dockerd" in (folder / "worker-1.log").read_text()
-    # Docker's client finds the swarm.
-    context = f"lab-cluster.{swarm.instance}"
+    # Docker's client finds the shared.
+    context = f"lab-cluster.{shared.instance}"
     nodes = subprocess.run(["docker", "--context", context, "node", "ls"], capture_output=True, text=True, timeout=60, check=True)
     assert "worker-1" in nodes.stdout
 
 
-def test_only_a_command_that_has_run_can_fail(swarm: Swarm) -> None:
-    machine = swarm["worker-1"]
+def test_only_a_command_that_has_run_can_fail(shared: Swarm) -> None:
+    machine = shared["worker-1"]
     machine.fail("exit 255")
     with pytest.raises(CommandFailed, match="did not end within 1 s"):
         machine.fail("sleep 60", timeout=1)
     machine.succeed("sudo nft 'add table t; add chain t c { type filter hook input priority 0; tcp flags == syn reject; }'")
-    swarm.disconnect(machine.name)
+    shared.disconnect(machine.name)
     with pytest.raises(CommandFailed, match="worker-1 does not answer"):
         machine.fail("true")

@@ -1,3 +1,4 @@
 name: cluster
+strict: true
 managers: 1
 workers: 2

@@ -20,7 +20,7 @@ class FakeSwarm:
         self.number = instance.rsplit("-", 1)[1]
         self.can_reset = False
 
-    def create(self, with_checkpoint: bool) -> None:
+    def create(self, with_checkpoint: bool, start: object) -> None:
         self.log.append(f"create {self.number}")
         if with_checkpoint:
             self.saved.append(self.number)

@@ -1,34 +1,64 @@
 """Tests of a watch, with a server on this computer."""
 
+import math
 import socketserver
 import time
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from pytest_swarmlab import Watch
+from pytest_swarmlab import CommandFailed, Watch, watch
+
+NO_HTTP, BAD_GATEWAY, OK = b"no HTTP\r\n", b"HTTP/1.0 502 Bad Gateway\r\n\r\n", b"HTTP/1.0 200 OK\r\n\r\nweb.1"
 
 
-def test_a_broken_answer_is_an_outage_and_the_watch_goes_on() -> None:
-    answers = [b"no HTTP\r\n", b"HTTP/1.0 502 Bad Gateway\r\n\r\n"]
+def watched(answer: Callable[[int, bytes], bytes], *, strict: bool = False, host: str | None = None) -> Watch:
+    """Watches a server for at least three requests. `answer` gets the number of a request and its text."""
+    requests: list[bytes] = []
 
     class Handler(socketserver.StreamRequestHandler):
         def handle(self) -> None:
-            while self.rfile.readline().strip():
-                pass
-            self.wfile.write(answers.pop(0) if answers else b"HTTP/1.0 200 OK\r\n\r\nweb.1")
+            requests.append(b"\n".join(iter(lambda: self.rfile.readline().strip(), b"")))
+            self.wfile.write(answer(len(requests), requests[-1]))
 
     with socketserver.TCPServer(("127.0.0.1", 0), Handler) as server, ThreadPoolExecutor() as threads:
-        threads.submit(server.serve_forever)
+        threads.submit(server.serve_forever, 0.01)
         try:
-            with Watch(f"http://127.0.0.1:{server.server_address[1]}/", every=0.01, timeout=60) as seen:
+            with Watch(f"http://127.0.0.1:{server.server_address[1]}/", every=0.01, timeout=60, strict=strict, host=host) as seen:
                 end = time.monotonic() + 60
                 while len(seen.answers) < 3 and time.monotonic() < end:
                     time.sleep(0.01)
         finally:
             server.shutdown()
+    return seen
+
+
+def test_a_broken_answer_is_an_outage_and_the_watch_goes_on() -> None:
+    seen = watched(lambda number, _: {1: NO_HTTP, 2: BAD_GATEWAY}.get(number, OK))
     assert [answer.status for answer in seen.answers[:3]] == [None, 502, 200]
     assert seen.answers[2].text == "web.1"
-    assert seen.longest_outage > 0
+    assert 0 < seen.longest_outage < math.inf
+    assert seen.failures == seen.answers[:1]
+
+
+def test_an_outage_that_does_not_end_is_infinite(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(watch, "PATIENCE", 0.1)
+    assert watched(lambda number, _: OK if number == 1 else NO_HTTP).longest_outage == math.inf
+
+
+def test_errors_are_answers_unless_the_watch_is_strict() -> None:
+    assert watched(lambda *_: BAD_GATEWAY).longest_outage == 0
+    assert watched(lambda number, _: BAD_GATEWAY if number == 1 else OK, strict=True).longest_outage > 0
+
+
+@pytest.mark.parametrize(("answer", "strict"), [(NO_HTTP, False), (BAD_GATEWAY, True), (b"HTTP/1.0 404 Not Found\r\n\r\n", True)])
+def test_a_watch_that_never_sees_the_service_fails(answer: bytes, strict: bool) -> None:
+    with pytest.raises(CommandFailed, match="check the address"):
+        watched(lambda *_: answer, strict=strict)
+
+
+def test_a_watch_can_name_a_host() -> None:
+    assert not watched(lambda _, request: OK if b"Host: shop.test" in request else NO_HTTP, host="shop.test").failures
 
 
 def test_an_address_without_a_scheme_is_refused() -> None:

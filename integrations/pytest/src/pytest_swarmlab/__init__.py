@@ -3,6 +3,7 @@
 from .commands import CommandFailed
 from .machine import Machine
 from .swarm import Swarm
+from .task import Task
 from .watch import Answer, Watch
 
-__all__ = ["Answer", "CommandFailed", "Machine", "Swarm", "Watch"]
+__all__ = ["Answer", "CommandFailed", "Machine", "Swarm", "Task", "Watch"]

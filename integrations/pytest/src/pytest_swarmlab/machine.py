@@ -1,30 +1,32 @@
 """A machine of a swarm under test."""
 
 import shlex
-import subprocess
-import time
-from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from .commands import CommandFailed, run
+from .commands import Result, capture, run
+from .shell import TIMEOUT, Shell
 
 if TYPE_CHECKING:
     from .swarm import Swarm
 
-TIMEOUT = 60.0
 SSH_ERROR = 255
 """The exit status of ssh without a connection."""
+STRICT = (
+    "set -e -o pipefail; shopt -s inherit_errexit; trap 'exit 127' USR1; "
+    'command_not_found_handle() { echo "$1: command not found" >&2; kill -s USR1 $$; return 127; }; '
+)
+"""Makes bash as strict as it is in steps of lab files."""
 
 # A failure points at the line of the test.
 __tracebackhide__ = True
 
 
-class Machine:
+class Machine(Shell):
     """A machine of the swarm."""
 
     def __init__(self, swarm: "Swarm", name: str) -> None:
-        self.name = name
+        super().__init__(name, strict=swarm.strict)
         self._swarm = swarm
 
     def __repr__(self) -> str:
@@ -34,53 +36,13 @@ class Machine:
     def ip(self) -> str:
         return self._swarm.address(self.name)
 
-    def execute(self, command: str, timeout: float = TIMEOUT) -> tuple[int, str]:
-        """Runs a command in a shell, and returns its exit status and output. Without a connection, the status is 255."""
-        try:
-            done = subprocess.run(
-                ["ssh", *self._swarm.ssh_options, self.name, command],
-                stdin=subprocess.DEVNULL,
-                stdout=subprocess.PIPE,
-                stderr=subprocess.STDOUT,
-                errors="replace",
-                timeout=timeout,
-                check=False,
-            )
-        except subprocess.TimeoutExpired as error:
-            output = (error.output or b"").decode(errors="replace")
-            raise CommandFailed(f"{self.name}: `{command}` did not end within {timeout:g} s:\n{output[-4000:]}") from None
-        return done.returncode, done.stdout
+    def _run(self, command: str, timeout: float, *, strict: bool) -> Result:
+        # Without strictness, tests rely on the order of both kinds of output.
+        line = STRICT + command if strict else f"exec 2>&1; {command}"
+        return capture(["ssh", *self._swarm.ssh_options, self.name, line], f"{self.name}: `{command}`", timeout)
 
-    def succeed(self, command: str, timeout: float = TIMEOUT) -> str:
-        status, output = self.execute(command, timeout)
-        if status != 0:
-            raise CommandFailed(f"{self.name}: `{command}` ended with {status}:\n{output[-4000:]}")
-        return output
-
-    def fail(self, command: str, timeout: float = TIMEOUT) -> str:
-        status, output = self.execute(command, timeout)
-        if status == 0:
-            raise CommandFailed(f"{self.name}: `{command}` succeeded:\n{output[-4000:]}")
-        if status == SSH_ERROR and not self._swarm.is_connected(self.name):
-            raise CommandFailed(f"{self.name} does not answer, so `{command}` has no result:\n{output[-4000:]}")
-        return output
-
-    def wait_until_succeeds(self, command: str, timeout: float = TIMEOUT) -> str:
-        return self._repeat(self.succeed, command, timeout)
-
-    def wait_until_fails(self, command: str, timeout: float = TIMEOUT) -> str:
-        return self._repeat(self.fail, command, timeout)
-
-    def _repeat(self, attempt: Callable[[str, float], str], command: str, timeout: float) -> str:
-        end = time.monotonic() + timeout
-        while True:
-            try:
-                # The last attempt needs time, too, because its output explains the failure.
-                return attempt(command, max(10, round(end - time.monotonic())))
-            except CommandFailed as error:
-                if time.monotonic() > end:
-                    raise CommandFailed(f"still after {timeout:g} s: {error}") from None
-            time.sleep(0.25)
+    def _is_lost(self, result: Result) -> bool:
+        return result.status == SSH_ERROR and not self._swarm.is_connected(self.name)
 
     def wait_for_unit(self, name: str, timeout: float = TIMEOUT) -> None:
         self.wait_until_succeeds(f"sudo systemctl is-active --quiet {shlex.quote(name)}", timeout)

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import json
+import os
 import shlex
 import shutil
+import signal
+import threading
 import time
 from collections.abc import Generator, Iterator
 from typing import TYPE_CHECKING, Literal
@@ -29,6 +33,10 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         "--swarmlab-fresh", choices=["test", "module", "session"], default="test", help="how long tests share a swarm (default: test)"
     )
     group.addoption("--swarmlab-spares", type=int, default=1, metavar="N", help="swarms to prepare while another is tested (default: 1)")
+    group.addoption(
+        "--swarmlab-orchestrator", choices=["swarmd", "engine"], help="engine is Docker's own Swarm mode (default: that of the lab file)"
+    )
+    group.addoption("--swarmlab-steps", action="store_true", help="run the steps of the lab file on each new swarm, before the tests")
     group.addoption("--swarmlab-keep", action="store_true", help="keep the swarms of failed tests until the next test run")
     group.addoption(
         "--swarmlab-artifacts", metavar="DIR", help="write logs, tasks and a picture of the cluster to this folder after each failed test"
@@ -65,15 +73,31 @@ def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     worker = getattr(request.config, "workerinput", {}).get("workerid", "main")
     # A spare only pays if every test gets a fresh swarm.
     resets = request.config.getoption("--swarmlab-fresh") == "test"
-    pool = Pool(path, worker, max(0, request.config.getoption("--swarmlab-spares")) if resets else 0, resets)
+    spares = max(0, request.config.getoption("--swarmlab-spares")) if resets else 0
+    # CI systems end a job with SIGTERM. As after Ctrl-C, the swarms are removed.
+    catches = threading.current_thread() is threading.main_thread() and signal.getsignal(signal.SIGTERM) == signal.SIG_DFL
+    if catches:
+        signal.signal(signal.SIGTERM, signal.default_int_handler)
+    orchestrator = request.config.getoption("--swarmlab-orchestrator")
+    start = ["run", "--keep"] if request.config.getoption("--swarmlab-steps") else ["up"]
+    pool = Pool(path, worker, spares, resets, start=start + ([f"--orchestrator={orchestrator}"] if orchestrator else []))
     yield pool
     pool.close()
+    if catches:
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
 
 
 @pytest.fixture(scope=scope)
 def swarm(request: pytest.FixtureRequest, swarmlab_pool: Pool) -> Iterator[Swarm]:
     """A Docker Swarm of real machines."""
-    swarm = swarmlab_pool.take()
+    from .commands import CommandFailed
+
+    try:
+        swarm = swarmlab_pool.take()
+    except CommandFailed as error:
+        if not swarmlab_pool.works:
+            request.session.shouldfail = "the lab does not come up"
+        raise pytest.fail.Exception(str(error), pytrace=False) from None
     request.config.stash[current] = swarm
     yield swarm
     del request.config.stash[current]
@@ -96,6 +120,29 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
     start = item.stash.setdefault(started, call.start)
     if report.failed and report.when != "teardown":
         add_evidence(report, swarm, item.config, time.time() - start)
+
+
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> Generator[None, object, None]:
+    """Says that steps were skipped. Keeps GitHub from taking the output of services in the reports for commands."""
+    file = config.getoption("--swarmlab")
+    token = os.urandom(16).hex() if file and os.environ.get("GITHUB_ACTIONS") == "true" else None
+    if token:
+        terminalreporter.write_line(f"\n::stop-commands::{token}")
+    yield
+    if token:
+        terminalreporter.write_line(f"::{token}::")
+    if file and not config.getoption("--swarmlab-steps") and (count := count_steps(str(config.invocation_params.dir / file))):
+        terminalreporter.write_line(f"swarmlab: skipped the {count} steps of {file}; --swarmlab-steps runs them before the tests")
+
+
+def count_steps(file: str) -> int:
+    from .commands import CommandFailed, run
+
+    try:
+        return int(json.loads(run("lab", "validate", "--format", "json", file))["steps"])
+    except (CommandFailed, OSError):
+        return 0
 
 
 def add_evidence(report: pytest.TestReport, swarm: Swarm, config: pytest.Config, seconds: float) -> None:

@@ -2,20 +2,26 @@
 
 import os
 import re
+import shutil
+import tempfile
 import threading
+from collections.abc import Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
 from .commands import CommandFailed, run
-from .swarm import Swarm
+from .swarm import FOLDER_PREFIX, Swarm
 
 
 class Pool:
     """Keeps fresh swarms ready, and makes used ones fresh again in the background."""
 
-    def __init__(self, file: Path, worker: str, spares: int, resets: bool) -> None:
+    def __init__(self, file: Path, worker: str, spares: int, resets: bool, *, start: Sequence[str] = ("up",)) -> None:
+        #: False until a swarm has come up.
+        self.works = False
         self._file = file
+        self._start = start
         self._prefix = f"pytest-{os.getpid()}-{worker}"
         self._count = 0
         self._spares = spares
@@ -28,6 +34,7 @@ class Pool:
         self._lock = threading.Lock()
         self._abandoned = abandoned_labs()
         remove(self._abandoned)
+        remove_abandoned_folders()
 
     def _create(self) -> Swarm:
         with self._lock:
@@ -35,10 +42,11 @@ class Pool:
             swarm = Swarm(self._file, f"{self._prefix}-{self._count}")
             self._swarms.add(swarm)
         try:
-            swarm.create(with_checkpoint=self._resets)
+            swarm.create(with_checkpoint=self._resets, start=self._start)
         except BaseException:
             self._remove(swarm)
             raise
+        self.works = True
         # Light machines have no checkpoints, and there is no need to try again.
         self._resets = self._resets and swarm.can_reset
         return swarm
@@ -99,3 +107,10 @@ def remove(labs: list[tuple[str, str]]) -> None:
         # Other workers and test runs do the same.
         with suppress(CommandFailed):
             run("lab", "down", "--instance", instance, name)
+
+
+def remove_abandoned_folders() -> None:
+    for folder in Path(tempfile.gettempdir()).glob(f"{FOLDER_PREFIX}*-*"):
+        process = re.fullmatch(rf"{FOLDER_PREFIX}(\d+)-\w{{8}}", folder.name)
+        if process and not Path("/proc", process[1]).exists():
+            shutil.rmtree(folder, ignore_errors=True)

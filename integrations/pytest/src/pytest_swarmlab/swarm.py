@@ -2,28 +2,34 @@
 
 import json
 import math
+import os
 import re
 import shlex
 import subprocess
 import tempfile
 import time
 import uuid
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
 
 from .commands import CommandFailed, run
-from .machine import TIMEOUT, Machine
+from .machine import Machine
+from .shell import TIMEOUT
+from .task import Task
 from .watch import Watch
 
 if TYPE_CHECKING:
     import docker
 
 Result = TypeVar("Result")
+Machines = str | Machine | Iterable[str | Machine]
 
 FRESH = "pytest-fresh"
 """The checkpoint of a swarm that no test has used."""
+FOLDER_PREFIX = "swarmlab-"
+"""With the ID of the process, the beginning of the names of temporary folders."""
 MANAGER_TIMEOUT = 20.0
 """Seconds until the next manager is asked."""
 
@@ -37,7 +43,9 @@ class Swarm:
     def __init__(self, file: Path, instance: str) -> None:
         self.file = file
         self.instance = instance
-        self._folder = tempfile.TemporaryDirectory(prefix="swarm-")
+        #: The default for commands and watches, from the lab file.
+        self.strict = False
+        self._folder = tempfile.TemporaryDirectory(prefix=f"{FOLDER_PREFIX}{os.getpid()}-")
         self.ssh_options: list[str] = []
         self._addresses: dict[str, str] = {}
         #: All machines, in the order in which they are likely to answer as a manager.
@@ -50,8 +58,10 @@ class Swarm:
         """Runs a command of `lab` on this swarm."""
         return run("lab", verb, "--instance", self.instance, str(self.file), *arguments)
 
-    def create(self, with_checkpoint: bool = False) -> None:
-        self.lab("up")
+    def create(self, with_checkpoint: bool = False, *, start: Sequence[str] = ("up",)) -> None:
+        """Brings the lab up with the verb and the options in `start`."""
+        self.strict = json.loads(run("lab", "validate", "--format", "json", str(self.file)))["strict"]
+        self.lab(*start)
         self._refresh()
         if with_checkpoint:
             try:
@@ -83,8 +93,16 @@ class Swarm:
         self.ssh_options += ["-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=6", "-o", "ConnectionAttempts=1"]
 
     def load(self, image: str) -> None:
-        """Makes an image of the local Docker or Podman available to the machines."""
+        """Makes an image of the local Docker or Podman available to the machines of this swarm."""
         run("lab", "load", "--instance", self.instance, image)
+
+    def deploy(
+        self, file: str | Path, *overrides: str | Path, name: str | None = None, env: Mapping[str, str] | None = None, timeout: float = 300
+    ) -> None:
+        """Deploys a Compose file as `lab try` does, and waits until every service runs. A second call updates the services."""
+        options = [f"--compose-file={path}" for path in (file, *overrides)] + ([f"--name={name}"] if name else [])
+        command = ["lab", "deploy", "--instance", self.instance, str(self.file), f"--timeout={_duration(timeout)}", *options]
+        run(*command, timeout=timeout + 900, variables=env)
 
     def checkpoint(self, name: str) -> None:
         self.lab("checkpoint", name)
@@ -121,18 +139,18 @@ class Swarm:
         """Sends a request to the ssh that holds the connection to a machine."""
         return subprocess.run(["ssh", *self.ssh_options, "-O", request, name], capture_output=True, check=False).returncode == 0
 
-    def _ask_manager(self, command: str) -> tuple[Machine, str] | None:
-        """Runs a command on one machine after the other until it succeeds."""
+    def _ask_manager(self, command: str, timeout: float = MANAGER_TIMEOUT) -> tuple[Machine, str] | None:
+        """Runs a command on one machine after the other until it succeeds, and returns its standard output."""
         for name in self._candidates:
             with suppress(CommandFailed):
-                output = self[name].succeed(command, MANAGER_TIMEOUT)
+                output = self[name].succeed(command, min(timeout, MANAGER_TIMEOUT), strict=True)
                 self._candidates = [name, *(other for other in self._candidates if other != name)]
                 return self[name], output
         return None
 
-    def _nodes(self, column: str, value: str) -> list[str]:
+    def _nodes(self, column: str, value: str, timeout: float = MANAGER_TIMEOUT) -> list[str]:
         """The host names of the nodes with this value in `docker node ls`. Empty if no manager answers."""
-        answer = self._ask_manager(f"docker node ls --format '{{{{.Hostname}}}} {{{{.{column}}}}}'")
+        answer = self._ask_manager(f"docker node ls --format '{{{{.Hostname}}}} {{{{.{column}}}}}'", timeout)
         rows = [line.partition(" ") for line in answer[1].splitlines()] if answer else []
         return [name for name, _, cell in rows if cell.lower() == value.lower()]
 
@@ -167,44 +185,75 @@ class Swarm:
         end = time.monotonic() + timeout
         while not (result := condition()):
             if time.monotonic() > end:
-                raise CommandFailed(f"{reason} after {timeout:g} s\n{self.report()}")
+                raise CommandFailed(f"{reason} after {timeout:g} s")
             time.sleep(0.25)
         return result
 
     def wait_for_node(self, name: str, state: str = "ready", timeout: float = TIMEOUT) -> None:
         """Waits until the swarm reports a node as `ready` or `down`."""
-        self.wait_until(lambda: name in self._nodes("Status", state), timeout, f"{name} is not {state}")
+        self.wait_until(lambda: name in self._nodes("Status", state, max(timeout / 2, 3)), timeout, f"{name} is not {state}")
 
-    def wait_for_service(self, name: str, replicas: int, timeout: float = TIMEOUT) -> None:
-        """Waits until a service has this number of running tasks on nodes that are ready."""
+    def wait_for_service(self, name: str, replicas: int | None = None, timeout: float = TIMEOUT) -> None:
+        """Waits until a service runs steadily, with this number of tasks or with all. Fails if its update is paused or rolled back."""
+        options = [f"--timeout={_duration(timeout)}"] + ([] if replicas is None else [f"--replicas={replicas}"])
+        run("lab", "wait", "--instance", self.instance, *options, str(self.file), name, timeout=timeout + 900)
 
-        def is_right() -> bool:
-            ready = self._nodes("Status", "Ready")
-            answer = self._ask_manager(
-                f"docker service ps {shlex.quote(name)} --filter desired-state=running --format '{{{{.Node}}}} {{{{.CurrentState}}}}'"
-            )
-            if not ready or not answer:
-                return False
-            return sum(1 for line in answer[1].splitlines() if " Running " in line and line.split()[0] in ready) == replicas
+    def wait_for_log(self, service: str, pattern: str, timeout: float = TIMEOUT) -> str:
+        """Waits for a line in `logs` in which a regular expression finds something, and returns that line."""
 
-        self.wait_until(is_right, timeout, f"{name} does not run {replicas} times")
+        def find() -> list[str]:
+            return [line for line in self._log_lines(service) or [] if re.search(pattern, line)]
+
+        return self.wait_until(find, timeout, f"{service} has printed no line with {pattern!r}")[0]
+
+    # MARK: services
+
+    def logs(self, service: str) -> str:
+        """The output of a service's tasks, without those that an update has replaced."""
+        lines = self._log_lines(service)
+        if lines is None:
+            raise CommandFailed(f"no manager knows a service {service}")
+        return "".join(f"{line}\n" for line in lines)
+
+    def _log_lines(self, service: str) -> list[str] | None:
+        answer = self._ask_manager(f"docker service ps --no-trunc --format '{{{{.ID}}}} {{{{.CurrentState}}}}' -- {shlex.quote(service)}")
+        if not answer:
+            return None
+        kept = {row[0] for row in map(str.split, answer[1].splitlines()) if row[1] != "Shutdown"}
+        # Docker waits for nodes that are down, and then fails.
+        text = answer[0].execute(f"timeout 10 docker service logs --no-trunc -- {shlex.quote(service)}", strict=False)[1]
+        return [line for task, line in re.findall(r"^\S+\.(\w+)@\S+ +\| (.*)$", text, re.MULTILINE) if task in kept]
+
+    def tasks(self, service: str) -> list[Task]:
+        """The running tasks of a service, ordered by name. Waits until there is one."""
+        columns = "{{.Name}} {{.Node}} {{.ID}} {{.CurrentState}}"
+        listing = shlex.join(["docker", "service", "ps", "--filter", "desired-state=running", "--format", columns, "--", service])
+
+        def find() -> list[Task]:
+            answer = self._ask_manager(listing)
+            rows = sorted(row for row in map(str.split, answer[1].splitlines()) if row[3:4] == ["Running"]) if answer else []
+            if not answer or not rows:
+                return []
+            inspection = ["docker", "inspect", "--format", "{{.Status.ContainerStatus.ContainerID}}", *(row[2] for row in rows)]
+            containers = answer[0].succeed(shlex.join(inspection), strict=True).split()
+            return [Task(row[0], self[row[1]], container, strict=self.strict) for row, container in zip(rows, containers, strict=True)]
+
+        return self.wait_until(find, reason=f"{service} has no running task")
 
     # MARK: faults
 
-    def watch(self, url: str, every: float = 0.1) -> Watch:
+    def watch(self, url: str, every: float = 0.1, *, strict: bool | None = None, host: str | None = None) -> Watch:
         """Records who answers at an address while its block runs."""
-        return Watch(url, every)
+        return Watch(url, every, strict=self.strict if strict is None else strict, host=host)
 
-    def partition(
-        self, one: str | Iterable[str], other: str | Iterable[str], within: float = 600, *, one_way: bool = False
-    ) -> AbstractContextManager[None]:
+    def partition(self, one: Machines, other: Machines, within: float = 600, *, one_way: bool = False) -> AbstractContextManager[None]:
         """Cuts the connections between two groups of machines. With `one_way`, only packets from `one` to `other` are lost."""
         return self._fault("cut", one, within, **{"to" if one_way else "from": _joined(other)})
 
     def slow(
         self,
-        machines: str | Iterable[str],
-        other: str | Iterable[str] = "all",
+        machines: Machines,
+        other: Machines = "all",
         within: float = 600,
         *,
         delay: str | None = None,
@@ -218,30 +267,35 @@ class Swarm:
         ends = {"to" if one_way else "from": _joined(other)}
         return self._fault("slow", machines, within, delay=delay, jitter=jitter, loss=loss, rate=rate, disk=disk, **ends)
 
-    def fill(self, machines: str | Iterable[str], within: float = 600) -> AbstractContextManager[None]:
+    def fill(self, machines: Machines, within: float = 600) -> AbstractContextManager[None]:
         """Fills the disks of machines."""
         return self._fault("fill", machines, within)
 
     def clock(
-        self, machines: str | Iterable[str], within: float = 600, *, ahead: str | None = None, behind: str | None = None
+        self, machines: Machines, within: float = 600, *, ahead: str | None = None, behind: str | None = None
     ) -> AbstractContextManager[None]:
         """Sets the clocks of machines to a wrong time, such as `ahead="90d"`."""
         return self._fault("clock", machines, within, ahead=ahead, behind=behind)
 
-    def pause(self, machines: str | Iterable[str], process: str, within: float = 600) -> AbstractContextManager[None]:
+    def pause(self, machines: Machines, process: str, within: float = 600) -> AbstractContextManager[None]:
         """Pauses a process, or all processes of a systemd unit."""
         return self._fault("pause", machines, within, process=process)
 
     @contextmanager
-    def _fault(self, verb: str, machines: str | Iterable[str], within: float, **settings: str | None) -> Iterator[None]:
-        """Keeps a fault in force while its block runs, for at most `within` seconds."""
+    def _fault(self, verb: str, machines: Machines, within: float, **settings: str | None) -> Iterator[None]:
+        """Keeps a fault in force while its block runs, which fails if that takes longer than `within` seconds."""
         name = uuid.uuid4().hex
         options = [word for key, value in settings.items() if value is not None for word in (f"--{key}", value)]
         try:
             self.lab("fault", verb, _joined(machines), *options, "--for", f"{max(1, int(within))}s", "--name", name)
             yield
-        finally:
-            self.lab("fault", "heal", "--name", name)
+        except BaseException:
+            self.lab("heal", "--name", name)
+            raise
+        try:
+            self.lab("heal", "--name", name, "--check")
+        except CommandFailed as error:
+            raise CommandFailed(f"the fault {verb!r} has not lasted for its whole block: is within={within:g} enough?\n{error}") from None
 
     # MARK: evidence
 
@@ -260,5 +314,11 @@ class Swarm:
             return str(error)
 
 
-def _joined(machines: str | Iterable[str]) -> str:
-    return machines if isinstance(machines, str) else ",".join(machines)
+def _joined(machines: Machines) -> str:
+    if isinstance(machines, str | Machine):
+        return machines if isinstance(machines, str) else machines.name
+    return ",".join(map(_joined, machines))
+
+
+def _duration(seconds: float) -> str:
+    return f"{max(1, round(seconds * 1000))}ms"

@@ -1,6 +1,7 @@
 """Records who answers at an address."""
 
 import http.client
+import math
 import threading
 import time
 import urllib.error
@@ -9,6 +10,14 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from types import TracebackType
 from typing import Self
+
+from .commands import CommandFailed
+
+PATIENCE = 10.0
+"""Seconds for which a watch goes on after its block, to see the end of an outage."""
+
+# A failure points at the line of the test.
+__tracebackhide__ = True
 
 
 @dataclass(frozen=True)
@@ -24,13 +33,18 @@ class Answer:
 
 
 class Watch:
-    """Asks an address again and again while its block runs, with a new connection each time."""
+    """Asks an address again and again while its block runs, with a new connection each time.
 
-    def __init__(self, url: str, every: float = 0.1, timeout: float = 1) -> None:
+    For a strict watch, statuses from 500 are an outage, too. `host` replaces the header Host, for a proxy that routes by names.
+    """
+
+    def __init__(self, url: str, every: float = 0.1, timeout: float = 1, *, strict: bool = False, host: str | None = None) -> None:
         if not url.startswith(("http://", "https://")):
             raise ValueError(f"cannot watch {url!r}: begin the address with http:// or https://")
         self.url = url
         self.answers: list[Answer] = []
+        self._request = urllib.request.Request(url, headers={"Host": host} if host else {})
+        self._strict = strict
         self._every = every
         self._timeout = timeout
         self._start = time.monotonic()
@@ -49,19 +63,37 @@ class Watch:
         self._thread.shutdown()
         # A watch that has failed must not look like one without an outage.
         self._requests.result()
+        if error is not None:
+            return
+        statuses = sorted({answer.status for answer in self.answers if answer.status})
+        if not statuses or (self._strict and statuses[0] >= 400):
+            got = f"only the statuses {statuses}" if statuses else "no answer"
+            raise CommandFailed(f"{len(self.answers)} requests to {self.url} got {got}: check the address, and wait for the service first")
+        end = time.monotonic() + PATIENCE
+        while self._is_failure(self.answers[-1]) and time.monotonic() < end:
+            time.sleep(self._every)
+            self.answers.append(self._ask())
+
+    @property
+    def failures(self) -> list[Answer]:
+        """The requests that count as an outage."""
+        return [answer for answer in self.answers if self._is_failure(answer)]
 
     @property
     def longest_outage(self) -> float:
-        """The longest time in seconds from a request without an answer to the next answer."""
+        """The longest time in seconds from a failed request to the next answer. Infinite if an outage has not ended."""
         longest = 0.0
         start: float | None = None
         for answer in self.answers:
-            if answer.text is None:
+            if self._is_failure(answer):
                 start = answer.time if start is None else start
             elif start is not None:
                 longest = max(longest, answer.time - start)
                 start = None
-        return longest if start is None else max(longest, self.answers[-1].time - start, self._every)
+        return longest if start is None and self.answers else math.inf
+
+    def _is_failure(self, answer: Answer) -> bool:
+        return answer.status is None or (self._strict and answer.status >= 500)
 
     def _run(self) -> None:
         self.answers.append(self._ask())
@@ -71,7 +103,7 @@ class Watch:
     def _ask(self) -> Answer:
         asked = time.monotonic()
         try:
-            with self._opener.open(self.url, timeout=self._timeout) as response:
+            with self._opener.open(self._request, timeout=self._timeout) as response:
                 text, status = response.read(65_536).decode(errors="replace"), response.status
         except urllib.error.HTTPError as error:
             text, status = str(error), error.code

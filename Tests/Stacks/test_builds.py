@@ -1,0 +1,101 @@
+"""The build under test is the one that runs. A machine's engine plays the Docker of this computer."""
+
+import re
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from pytest_swarmlab import CommandFailed, Swarm
+
+
+@pytest.fixture(autouse=True)
+def project(shared: Swarm, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    monkeypatch.chdir(tmp_path)
+    shared["worker-2"].succeed("docker pull -q busybox")
+    shared["manager-1"].succeed("docker node update --availability drain worker-2")
+    for name, value in re.findall(r'export (\w+)="(.*)"', shared.lab("env", "--on", "worker-2")):
+        monkeypatch.setenv(name, value)
+    yield
+    shared["manager-1"].succeed("docker service ls -q | xargs -r docker service rm")
+
+
+def sh(line: str, status: int = 0) -> str:
+    done = subprocess.run(line, shell=True, capture_output=True, text=True, timeout=600, check=False)
+    assert done.returncode == status, done.stdout + done.stderr
+    return done.stdout + done.stderr
+
+
+def build(name: str, says: str) -> None:
+    sh(f"""docker commit --change 'CMD echo {says}; sleep 1d' --change 'STOPSIGNAL KILL' $(docker create busybox) {name}""")
+
+
+def test_a_published_image_does_not_replace_the_local_build(shared: Swarm) -> None:
+    # The registry of the machines plays the public one, at an address that engines accept without TLS.
+    mirror = sh("docker info --format '{{index .RegistryConfig.Mirrors 0}}'").strip().removeprefix("http://").rstrip("/")
+    name = "127.0.0.1:5010/acme/published:1"
+    for machine in shared.machines:
+        machine.succeed("true")
+        subprocess.run(["ssh", *shared.ssh_options, "-O", "forward", "-R", f"5010:{mirror}", machine.name], check=True)
+    build("acme/published:1", "published")
+    sh("lab load acme/published:1")
+    build(name, "local")
+    Path("compose.yaml").write_text(f"services: {{web: {{image: '{name}', deploy: {{mode: global}}}}}}")
+    shared.deploy("compose.yaml", name="shop")
+    assert shared.logs("shop_web") == "local\nlocal\n"
+    shared["manager-1"].succeed(f"docker service create --detach --name plain {name}")
+    with pytest.raises(CommandFailed, match="does not run the build"):
+        shared.wait_for_service("plain")
+    sh("lab load --remove acme/published:1")
+
+    build(name, "newer")
+    shared.deploy("compose.yaml", name="shop")
+    assert shared.logs("shop_web") == "newer\nnewer\n"
+
+
+def test_images_end_with_their_lab(shared: Swarm) -> None:
+    build("app", "one")
+    build("app:other", "two")
+    Path("compose.yaml").write_text("{name: app, services: {web: {image: app, mem_limit: 64m}}}")
+    first = sh("lab try --workers 0 compose.yaml")
+    assert "Loaded app:latest" in first
+    assert "app:other" not in first
+    assert "docker stack deploy would refuse the original" in first
+    sh("lab try --print compose.yaml | docker stack config --compose-file -")
+    shared["worker-1"].fail("docker pull app")
+    second = sh("DOCKER_HOST=tcp://127.0.0.1:9 lab try --workers 0 compose.yaml", 1)
+    for line in ("Docker does not answer", "the machines pull the published image: app", "cannot pull the image app"):
+        assert line in second
+
+
+def test_archives_may_be_compressed_and_have_links(shared: Swarm) -> None:
+    build("packed:1", "packed")
+    links = 'for blob in blobs/*/*; do mv "$blob" "$blob.real" && ln -s "${blob##*/}.real" "$blob"; done'
+    sh(f"mkdir files && cd files && docker save packed:1 | tar -x && {links} && tar -cf ../links.tar * && gzip <../links.tar >../a.tgz")
+    for archive in ("links.tar", "a.tgz"):
+        shared.load(archive)
+    assert re.search(rf"packed:1 .* cluster \({shared.instance}\)", sh("lab load --list"))
+    shared["worker-1"].succeed("docker pull packed:1")
+    sh(f"lab load --instance {shared.instance} --remove packed:1")
+    shared["manager-1"].fail("docker pull packed:1")
+
+
+def test_mistakes_are_found_before_any_machine_is_created() -> None:
+    Path("compose.yaml").write_text("services: {web: {image: busybox, depends_on: [db]}}")
+    Path("deploy.yaml").write_text("{name: early, managers: 1, steps: [{deploy: compose.yaml}]}")
+    Path("images.yaml").write_text("{name: early, managers: 1, images: ['nosuch:1']}")
+    for command in ("lab try compose.yaml", "lab run deploy.yaml", "lab up images.yaml"):
+        assert "creating" not in sh(command, 2)
+    Path("test_two.py").write_text("def test_a(swarm): pass\ndef test_b(swarm): pass\n")
+    report = sh(f"{sys.executable} -m pytest -p pytest_swarmlab.plugin --swarmlab images.yaml --swarmlab-spares 0", 1)
+    assert "1 error" in report
+
+
+def test_pytest_runs_the_steps_or_says_that_it_does_not() -> None:
+    Path("compose.yaml").write_text("{name: shop, services: {web: {image: whoami}}}")
+    Path("lab.yaml").write_text("{name: steps, strict: true, managers: 1, steps: [{deploy: compose.yaml}]}")
+    Path("test_web.py").write_text("def test_web(swarm): swarm['manager-1'].succeed('docker service inspect shop_web')\n")
+    pytest_run = f"{sys.executable} -m pytest -p pytest_swarmlab.plugin --swarmlab lab.yaml --swarmlab-spares 0"
+    assert "skipped the 1 steps" in sh(f"{pytest_run} --collect-only")
+    assert "skipped the" not in sh(f"{pytest_run} --swarmlab-steps")

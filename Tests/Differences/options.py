@@ -41,7 +41,7 @@ VALUES: dict[str, list[str]] = {
         "type=volume,target=/anonymous,volume-label=a=b",
         "type=bind,source=relative,target=/x",
     ],
-    "network": ["n1", "n1", "n2", "name=n1,alias=db", "name=n2,alias=db", "host", "ingress"],
+    "network": ["n1", "n1", "n2", "name=n1,alias=db", "name=n2,alias=db", "ingress"],
     "network-alias": ["db"],
     "opt": ["com.docker.network.driver.mtu=1400", "own=1"],
     "placement-pref": ["spread=node.labels.zone"],

@@ -54,6 +54,7 @@ class Typist:
             (2, self._create_network), (1, self._create_local_network), (2, self._change_network), (2, self._data),
             (4, self._create_service), (6, self._change_service), (3, self._create_container), (5, self._change_container),
             (3, self._stack), (1, self._compose), (1, self._node), (1, self._host), (5, self._query),
+            (1, self._create_host_service),
         ]  # fmt: skip
         steps = [self._create_network(), self._data(), self._create_service(), self._create_container()]
         while len(steps) < length:
@@ -115,6 +116,12 @@ class Typist:
         options = self._some("service create", 4, usual)
         program = ["echo", "done"] if any(option.endswith("-job'") for option in options) else SERVER
         return Step("manager", f"docker service create -d --name {name}", options, f"busybox {shlex.join(program)}")
+
+    def _create_host_service(self) -> Step:
+        """Nothing updates this service: with a second network, Docker's result depends on the order of random IDs."""
+        return Step(
+            "manager", "docker service create -d --name s3 --network host", self._maybe(0.5, "dns"), f"busybox {shlex.join(SERVER)}"
+        )
 
     def _change_service(self) -> Step:
         name = self._old(SERVICES)

@@ -147,6 +147,24 @@ import Testing
         #expect(table.contains(#"| 2. 50%, a\|b: \<i\>two | failed | TIME | expected exit status 0, but it was 4 |"#))
     }
 
+    @Test func `on GitHub, the output of a step contains no command for the runner`() async throws {
+        var fixture = try CommandLineFixture(FakeFleet { _, _ in CommandResult(status: 1, stdout: "x ##[error]forged") })
+        defer { fixture.end() }
+        fixture.environment = ["GITHUB_ACTIONS": "true"]
+        let file = try fixture.file(#"{name: r, managers: 1, steps: [{name: "a\n::warning::forged", on: manager-1, run: x}]}"#)
+        let output = await fixture.lab("run", file).output
+        #expect(output.contains("x ## [error]forged") && !output.contains("##["))
+        #expect(output.lines.filter { $0.hasPrefix("::") }.map { $0.prefix(7) } == ["::error"])
+    }
+
+    @Test func `lab load goes on when a machine of some lab does not answer`() async throws {
+        let fixture = try CommandLineFixture(FakeFleet(machines: ["lost"]) { _, _ in throw FakeError("No route to host") })
+        defer { fixture.end() }
+        let outcome = await fixture.lab("load", try fixture.file("", "shop.tar"))
+        #expect(outcome.status == 0)
+        #expect(outcome.output.contains("Warning: lost may keep another build of shop:dev: No route to host"))
+    }
+
     @Test func `the lab file may follow the scripts`() async throws {
         let fixture = try CommandLineFixture()
         defer { fixture.end() }

@@ -19,6 +19,7 @@ SETTLED = {"pending", "running", "complete", "shutdown", "failed", "rejected", "
 ANONYMOUS = [
     (re.compile(r"\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b"), "<hex>"),
     (re.compile(r"\b[0-9a-z]{25}\b"), "<id>"),
+    (re.compile(r"\bnode-\d\b"), "<machine>"),
     # Steps choose addresses that end in 50 or 60, and the swarm all others.
     (re.compile(r"\b(?:10|172)\.\d+\.\d+\.\d+\b(?<!\.50)(?<!\.60)"), "<address>"),
 ]

@@ -99,12 +99,12 @@ private struct ServiceTasks {
     private func replica(of task: SwarmTask) -> String? { replicas == nil ? task.nodeID : task.slot?.description }
 
     /// Returns true if a task has run for longer than those that have failed in its place.
-    private func isSteady(_ task: SwarmTask, watched: Duration, now: Date) -> Bool {
+    private func hasOutlivedOthers(_ task: SwarmTask, watched: Duration, now: Date) -> Bool {
         let lives = failures.filter { replica(of: $0) == replica(of: task) }.compactMap(\.lifetime).filter {
             $0 < Self.longestLoop
         }
         let age = task.status.timestamp.map { Duration.seconds(now.timeIntervalSince1970) - .nanoseconds($0.nanoseconds) }
-        return watched >= Self.probation && max(watched, age ?? .zero) >= (lives.max() ?? .zero) * 1.25
+        return max(watched, age ?? .zero) >= (lives.max() ?? .zero) * 1.25
     }
 
     func status(failuresSince start: Int64, now: Date, watched: (SwarmTask) -> Duration) -> StackStatus.Service {
@@ -112,7 +112,8 @@ private struct ServiceTasks {
         var status = StackStatus.Service(
             name: service.spec.name ?? "", running: running.count + finished.count, wanted: expected ?? replicas ?? max(nodes, 1),
             ports: (service.endpoint?.ports ?? []).compactMap { $0.published.map(Int.init) })
-        let new = running.filter { !isSteady($0, watched: watched($0), now: now) }
+        let young = running.filter { !hasOutlivedOthers($0, watched: watched($0), now: now) }
+        let new = running.filter { watched($0) < Self.probation || young.contains($0) }
         let newest = failures.max { $0.time < $1.time }
         let isCounted = expected == nil ? status.running >= status.wanted : status.running == status.wanted
         let isUpdating =
@@ -135,7 +136,8 @@ private struct ServiceTasks {
             (status.reason, status.failedTask) = (explain(newest), newest.id)
             let byReplica = Dictionary(grouping: failures.filter { $0.time >= start }, by: replica)
             let isRetried = isUpdating || !new.isEmpty || current.contains { isJob || $0.status.state != "running" }
-            status.hasFailed = !isRetried || byReplica.values.contains { $0.count >= Self.maxFailures }
+            let hasRecovered = isCounted && young.isEmpty
+            status.hasFailed = !isRetried || !hasRecovered && byReplica.values.contains { $0.count >= Self.maxFailures }
             if status.hasFailed { status.running -= new.count }
         } else if !isUpdating, new.isEmpty, !isJob, current.count == running.count, expected != nil {
             status.reason = "it has \(running.count) running tasks, not \(status.wanted)"

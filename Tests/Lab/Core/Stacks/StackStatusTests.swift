@@ -34,6 +34,13 @@ struct StackStatusTests {
                 == "1 of its tasks failed before, the last with: task: non-zero exit (1)")
     }
 
+    @Test func `failures long ago do not end the wait for a service that runs`() {
+        var (crashed, old) = (task("failed", desired: "shutdown"), task("running"))
+        (crashed.createdAt, crashed.status.timestamp) = (Timestamp(nanoseconds: 0), Timestamp(nanoseconds: 9))
+        old.status.timestamp = Timestamp(nanoseconds: 9)
+        #expect(!StackStatus(services: [service()], tasks: [crashed, crashed, crashed, old], new: ["running"]).hasFailed)
+    }
+
     @Test func `tasks of a former spec do not count, and empty values make no other spec`() {
         var (old, alike) = (task("running"), task("running"))
         old.spec.container?.image = "shop:old"

@@ -120,7 +120,10 @@ class Typist:
     def _create_host_service(self) -> Step:
         """Nothing updates this service: with a second network, Docker's result depends on the order of random IDs."""
         return Step(
-            "manager", "docker service create -d --name s3 --network host --constraint node.role==worker", self._maybe(0.5, "dns"), f"busybox {shlex.join(SERVER)}"
+            "manager",
+            "docker service create -d --name s3 --network host --constraint node.role==worker",
+            self._maybe(0.5, "dns"),
+            f"busybox {shlex.join(SERVER)}",
         )
 
     def _change_service(self) -> Step:

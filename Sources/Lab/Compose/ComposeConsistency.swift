@@ -18,7 +18,7 @@ struct ComposeConsistency {
             }
             dependencies[name] = Set(needed)
         }
-        // What remains when services without dependencies are taken away waits for itself.
+        // Topological sort: the services that remain are in a cycle, or depend on one.
         while case let free = Set(dependencies.filter(\.value.isEmpty).keys), !free.isEmpty {
             dependencies = dependencies.filter { !free.contains($0.key) }.mapValues { $0.subtracting(free) }
         }

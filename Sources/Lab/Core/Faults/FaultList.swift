@@ -19,7 +19,7 @@ public struct FaultList: Sendable {
         return ((try? JSONDecoder().decode([ActiveFault].self, from: data)) ?? []).filter { $0.end > now }
     }
 
-    /// Returns true if a fault is in force on one of some machines, or without any, at all.
+    /// Returns true if a fault is in force on one of `machines`. An empty list stands for all machines.
     public func hasFault(on machines: [String], named name: String? = nil) -> Bool {
         all().map(\.fault).contains { fault in
             (name == nil || fault.name == name)

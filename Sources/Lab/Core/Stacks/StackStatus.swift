@@ -89,7 +89,7 @@ private struct ServiceTasks {
         return count.map { Int(clamping: $0) }
     }
 
-    /// The number of nodes that the swarm has not taken a global service from.
+    /// The number of nodes on which a global service should run.
     private var nodes: Int {
         Dictionary(grouping: tasks, by: \.nodeID).values.count { own in
             own.contains(where: \.isWanted) || own.max { $0.time < $1.time }?.hasEnded == true
@@ -192,7 +192,7 @@ extension SwarmTask {
 }
 
 extension TaskSpec {
-    /// The values whose change replaces the tasks of a service. Empty ones count as missing, as they do for Docker.
+    /// The container spec and `ForceUpdate`, in a comparable form. Empty values count as missing, as they do for Docker.
     fileprivate var essence: [String] {
         func leaves(_ value: Any, _ path: String) -> [String] {
             if let object = value as? [String: Any] { return object.flatMap { leaves($1, "\(path).\($0)") } }

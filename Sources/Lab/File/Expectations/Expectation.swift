@@ -96,7 +96,7 @@ struct CountExpectation: Sendable, Equatable {
 
     func holds(for count: Int) -> Bool { count >= atLeast ?? .min && count <= atMost ?? .max }
 
-    /// True if the bounds say that there may be none. Otherwise a condition on each of none proves nothing.
+    /// True if a bound is 0, so that a condition on each line or row may hold for an empty output.
     var namesZero: Bool { atLeast == 0 || atMost == 0 }
 
     /// `3`, `at least 2`, `at most 4`, `2 to 4`, `any number of`.

@@ -17,7 +17,7 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 # Test environments need root. Everything is built as the user.
 AS_ROOT = scripts/as-root
 
-.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
+.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-servers test-servers-long test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
@@ -171,6 +171,13 @@ test-network: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-network: test-build ## test where images come from, firewalls and taken ports
 	$(AS_ROOT) scripts/test/network
 
+test-servers test-servers-long: export SWARMLAB_SWARMD = $(TESTED)/swarmd
+test-servers: test-build ## test versions of Docker, provisioning, shared folders and networks
+	$(AS_ROOT) scripts/test/servers
+
+test-servers-long: test-build ## test two dozen of Debian's packages, and disks and folders of virtual machines
+	$(AS_ROOT) scripts/test/servers --long
+
 test-pytest: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-pytest: test-build ## test own images and stacks, and the example of pytest-swarmlab
 	$(AS_ROOT) scripts/test/pytest
@@ -235,7 +242,7 @@ test-clients: test-build ## run Compose, Traefik, Prometheus, Ansible and the ne
 		env CLIENTS="$$clients" "$$tools/pytest" -p no:cacheprovider --tb short -q Tests/Differences/test_clients.py
 
 # These labs need checkpoints, or modules that not every host's kernel has.
-VM_LABS = rewind encrypted-network routing-mesh hardware-faults
+VM_LABS = rewind encrypted-network routing-mesh hardware-faults shared-storage
 
 # The lab `faults` has a target of its own, because it mostly waits, and other tests can run meanwhile.
 LABS ?= $(filter-out $(VM_LABS) faults,$(patsubst labs/%.yaml,%,$(wildcard labs/*.yaml)))

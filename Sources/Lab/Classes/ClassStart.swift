@@ -22,6 +22,9 @@ package struct ClassStart {
     /// - Parameter names: of all students; empty ones for those who only have a number.
     /// - Returns: the plan, when everybody can begin.
     package func run(students names: [String]) async throws -> ClassPlan {
+        if let conflict = topology.conflictWithClasses {
+            throw LabError("lab \"\(topology.name)\" is not for a class: \(conflict)")
+        }
         let start = SuspendingClock.now
         var (director, plan) = (director, director.plan)
         let rooms = try await prepare(&plan)

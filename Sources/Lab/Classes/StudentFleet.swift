@@ -23,8 +23,15 @@ struct StudentFleet: Fleet {
     ) async throws -> CommandResult {
         try await OutputLimit(bytes: limit).run(output) {
             try await fleet.runOnHost(
-                command, directory: directory, environment: environment, input: input, timeout: timeout, output: $0)
+                command, directory: directory, environment: environment.merging(["MACHINE_NO_SHARE": "1"]) { $1 }, input: input,
+                timeout: timeout, output: $0)
         }
+    }
+
+    func create(_ request: CreateRequest, log: @escaping @Sendable (String) -> Void) async throws {
+        // The lab file may have changed since the class began.
+        guard request.folders.isEmpty else { throw LabError("the machines of students cannot have \"folders\"") }
+        try await fleet.create(request, log: log)
     }
 
     // MARK: Unchanged
@@ -32,11 +39,14 @@ struct StudentFleet: Fleet {
     func machines() async throws -> [FleetMachine] { try await fleet.machines() }
     func check(_ orchestrator: Orchestrator) throws { try fleet.check(orchestrator) }
     func shouldBeLight() async -> Bool { await fleet.shouldBeLight() }
-    func create(_ request: CreateRequest, log: @escaping @Sendable (String) -> Void) async throws {
-        try await fleet.create(request, log: log)
-    }
     func withOtherSwarmd(among names: [String]) async -> [String] { await fleet.withOtherSwarmd(among: names) }
     func updateSwarmd(_ name: String) async throws { try await fleet.updateSwarmd(name) }
+    func changeEngine(of name: String, to engine: EngineSource) async throws -> String {
+        try await fleet.changeEngine(of: name, to: engine)
+    }
+    func fetch(_ engine: EngineSource, log: @escaping @Sendable (String) -> Void) async throws {
+        try await fleet.fetch(engine, log: log)
+    }
     func start(_ name: String) async throws { try await fleet.start(name) }
     func stop(_ name: String) async throws { try await fleet.stop(name) }
     func kill(_ name: String) async throws { try await fleet.kill(name) }

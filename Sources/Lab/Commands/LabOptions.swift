@@ -82,14 +82,16 @@ struct LabOptions: ParsableArguments {
     }
 
     func workspace(
-        _ lab: String?, orchestrator: Orchestrator? = nil, isLight: Bool = false, events: @escaping LabEvents = { _ in }
+        _ lab: String?, orchestrator: Orchestrator? = nil, isLight: Bool = false, engine: EngineSource? = nil,
+        events: @escaping LabEvents = { _ in }
     ) async throws -> Workspace {
         let found = try find(lab)
         for warning in found.warnings {
             Terminal.write(warning.text(file: found.file.shownPath) + "\n", to: .errors)
         }
         return try Workspace(
-            found, fleet: await fleet(), store: store, orchestrator: orchestrator, isLight: isLight, events: events)
+            found, fleet: await fleet(), store: store, orchestrator: orchestrator, isLight: isLight, engine: engine,
+            events: events)
     }
 
     /// Splits `[LAB] REST…`: the first name is the lab if there are more than `least` names.

@@ -24,17 +24,19 @@ extension LabOptions {
     /// - Parameters:
     ///   - up: settings for new machines.
     ///   - progress: shows the progress; nil for the standard output.
-    func withLockedLab(
+    func withLockedLab<Result>(
         _ lab: String?, up: UpOptions?, progress: ProgressPrinter? = nil,
-        _ body: (Workspace, ProgressPrinter) async throws -> Void
-    ) async throws {
+        _ body: (Workspace, ProgressPrinter) async throws -> Result
+    ) async throws -> Result {
         let found = try find(lab)
         let progress = progress ?? ProgressPrinter(file: found.file.shownPath)
         defer { progress.finish() }
-        let workspace = try await workspace(lab, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false) { progress($0) }
+        let workspace = try await workspace(
+            lab, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false, engine: up?.engine()
+        ) { progress($0) }
         let lock = try store.lock(workspace.name)
         defer { lock.release() }
-        try await body(workspace, progress)
+        return try await body(workspace, progress)
     }
 
     /// Splits the arguments `[LAB] CHECKPOINT`.

@@ -18,6 +18,12 @@ struct UpOptions: ParsableArguments {
             """)
     var light = false
 
+    @Option(
+        help: ArgumentHelp(
+            "Version of Docker on all machines: 20.10, 26, 28, or its archive. lab run also takes a list, and runs once for each: 26,28.",
+            valueName: "version"))
+    var engineVersion: String?
+
     @Option(help: "Number of machines to create in parallel.")
     var parallel = 4
 
@@ -29,6 +35,22 @@ struct UpOptions: ParsableArguments {
 
     func validate() throws {
         guard (1...64).contains(parallel) else { throw ValidationError("--parallel must be between 1 and 64, not \(parallel)") }
+        _ = try engines()
+    }
+
+    /// The values of `--engine-version`.
+    func engines() throws -> [EngineSource] {
+        let here = URL(filePath: FileManager.default.currentDirectoryPath)
+        do {
+            return try engineVersion?.split(separator: ",", omittingEmptySubsequences: false)
+                .map { try EngineSource(String($0)).resolved(in: here) } ?? []
+        } catch { throw ValidationError("--engine-version: \(error)") }
+    }
+
+    /// The only value of `--engine-version`.
+    func engine() throws -> EngineSource? {
+        guard try engines().count <= 1 else { throw ValidationError("--engine-version: only lab run takes several versions") }
+        return try engines().first
     }
 
     /// Also reads `docker-machine`'s variable, so that one setting applies to both programs.

@@ -6,8 +6,7 @@ import Yams
 public struct Stack: Sendable {
     /// The name in the file, or that of its folder, as with `docker compose`.
     public let name: String
-    /// Parts that a swarm cannot have.
-    package private(set) var remarks: [String]
+    private var conversionRemarks: [String]
     /// Folders and files of this computer that services mount.
     package private(set) var mounts: [URL] = []
     /// The contents of configs and secrets, by the names of their files beside the stack file.
@@ -16,6 +15,25 @@ public struct Stack: Sendable {
     private(set) var root: ComposeValue
     /// The paths on this computer of those ``attachments`` that are files.
     private var attachmentPaths: [String: String] = [:]
+
+    /// The major version of the `docker` client that deploys the stack.
+    package var clientVersion = 26
+
+    /// Keys of services that only newer clients know, with their first major versions.
+    private static let newKeys = ["networks.*.driver_opts": 27, "volumes.*.volume.subpath": 28]
+
+    /// Parts that a swarm cannot have, or that the client does not know.
+    package var remarks: [String] {
+        conversionRemarks
+            + services.flatMap { name, service in
+                var service = service
+                return Self.newKeys.sorted { $0.key < $1.key }.filter { $0.value > clientVersion && service.remove($0.key) }
+                    .map { "\(name): a swarm ignores \"\($0.key.replacing(".*", with: ""))\" before Docker \($0.value)" }
+            }
+    }
+
+    /// True if a newer client would deploy more of the stack.
+    package var dependsOnClient: Bool { remarks.count > conversionRemarks.count }
 
     /// The files as `docker stack deploy` would get them without a conversion.
     package struct Original: Sendable {
@@ -46,11 +64,11 @@ public struct Stack: Sendable {
         let texts = try files.map(ComposeFile.text)
         let used = Set(texts.flatMap { $0.matches(of: #/\$\{?([A-Za-z_][A-Za-z0-9_]*)/#).map { String($0.1) } })
         original = Original(texts: texts, variables: environment.filter { used.contains($0.key) })
-        remarks = project.remarks.sorted()
+        conversionRemarks = project.remarks.sorted()
         // Without a version, the newest schema counts.
         root = .mapping(project.root.dictionary.filter { !["name", "version", "models"].contains($0.key) && $0.value != .null })
         guard !services.isEmpty else {
-            throw LabError((["\(files[0].path) has no service to run"] + remarks).joined(separator: "\n"))
+            throw LabError((["\(files[0].path) has no service to run"] + conversionRemarks).joined(separator: "\n"))
         }
         letPreparationsEnd()
         root["services"] = .mapping(
@@ -66,6 +84,7 @@ public struct Stack: Sendable {
     /// - Parameter forPeople: names the files of configs and secrets on this computer, instead of the ``attachments``.
     package func text(forPeople: Bool = false) throws -> String {
         var root = root
+        for (key, version) in Self.newKeys where version > clientVersion { root.remove("services.*.\(key)") }
         for kind in forPeople ? ["configs", "secrets"] : [] {
             root.update("\(kind).*.file") { $0.string.flatMap { attachmentPaths[$0] }.map(ComposeValue.text) ?? $0 }
         }
@@ -115,7 +134,7 @@ public struct Stack: Sendable {
         }
         let converted = StackService(service)
         if converted.repeatsPort { original.obstacles.append("\(name) publishes a port twice") }
-        remarks += converted.remarks.map { "\(name): \($0)" }
+        conversionRemarks += converted.remarks.map { "\(name): \($0)" }
         mounts += converted.mounts
         return converted.value
     }
@@ -139,14 +158,14 @@ public struct Stack: Sendable {
             let kept = pools.filter { $0["subnet"]?.string?.contains(":") == false }.prefix(1)
             guard kept.count < pools.count else { continue }
             root["networks", name, "ipam", "config"] = .list(Array(kept))
-            remarks.append("network \(name): only one IPv4 subnet is used")
+            conversionRemarks.append("network \(name): only one IPv4 subnet is used")
         }
         let ignored = [
             "enable_ipv4", "enable_ipv6", "ipam.options", "ipam.config.*.aux_addresses", "ipam.config.*.gateway",
             "ipam.config.*.ip_range",
         ]
         for pattern in ignored where root.remove("networks.*.\(pattern)") {
-            remarks.append("networks: a swarm ignores \"\(pattern.replacing(".*", with: ""))\"")
+            conversionRemarks.append("networks: a swarm ignores \"\(pattern.replacing(".*", with: ""))\"")
         }
     }
 

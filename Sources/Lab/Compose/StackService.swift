@@ -33,14 +33,14 @@ struct StackService {
         "annotations", "attach", "blkio_config", "cgroup", "cpu_count", "cpu_percent", "cpu_period", "cpu_quota", "cpu_rt_period",
         "cpu_rt_runtime", "cpu_shares", "cpuset", "deploy.resources.reservations.devices", "develop", "device_cgroup_rules",
         "devices",
-        "dns_opt", "gpus", "group_add", "mem_swappiness", "memswap_limit", "models", "networks.*.driver_opts",
+        "dns_opt", "gpus", "group_add", "mem_swappiness", "memswap_limit", "models",
         "networks.*.gw_priority",
         "networks.*.interface_name", "networks.*.ipv4_address", "networks.*.ipv6_address", "networks.*.link_local_ips",
         "networks.*.mac_address", "networks.*.priority", "oom_kill_disable", "oom_score_adj", "platform", "ports.*.host_ip",
         "post_start", "pre_start", "pre_stop", "pull_policy", "pull_refresh_after", "runtime", "storage_opt", "tmpfs",
         "use_api_socket",
         "uts", "volume_driver", "volumes.*.bind.recursive", "volumes.*.tmpfs.mode", "volumes.*.volume.labels",
-        "volumes.*.volume.subpath", "volumes_from",
+        "volumes_from",
     ]
 
     /// Keys that it refuses, and that would change nothing in a lab.
@@ -53,7 +53,8 @@ struct StackService {
         "configs.*.mode", "deploy.placement.max_replicas_per_node", "deploy.replicas", "deploy.resources.limits.pids",
         "deploy.restart_policy.max_attempts", "deploy.rollback_config.max_failure_ratio", "deploy.rollback_config.parallelism",
         "deploy.update_config.max_failure_ratio", "deploy.update_config.parallelism", "healthcheck.disable",
-        "healthcheck.retries", "init", "ports.*.published", "ports.*.target", "privileged", "read_only", "secrets.*.mode",
+        "healthcheck.retries", "init", "ports.*.published", "ports.*.target", "privileged", "read_only",
+        "secrets.*.mode",
         "stdin_open", "tty", "ulimits.*", "ulimits.*.*", "volumes.*.read_only", "volumes.*.volume.nocopy",
     ]
 

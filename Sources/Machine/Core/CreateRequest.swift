@@ -1,3 +1,5 @@
+import Foundation
+
 /// The options of a new machine.
 public struct CreateRequest: Sendable {
     public var name: String
@@ -9,12 +11,20 @@ public struct CreateRequest: Sendable {
     public var cpus = 1
     /// Megabytes of 2²⁰ bytes, as in docker-machine.
     public var diskMB = 20_000
+    /// The sizes of further disks.
+    public var disksMB: [Int] = []
+    public var cards: [NetworkCard] = []
+    /// Folders of this computer that the machine can read and write.
+    public var folders: [PathPair] = []
+    public var customization = Customization()
     /// An existing libvirt network; nil selects the lab network, which is created on first use.
     public var network: String?
     /// The lab network's subnet, including the host's address.
     public var cidr: IPv4Subnet?
     /// The machine's address; nil reserves the lowest free one.
     public var address: String?
+    /// Addresses that machines which do not exist yet will ask for.
+    public var avoidedAddresses: Set<String> = []
     /// Digest of a guest image, or its beginning; nil selects the current image.
     public var image: String?
     /// Boots the machine instead of forking it from a template.
@@ -47,5 +57,42 @@ public struct CreateRequest: Sendable {
     public init(name: String) { self.name = name }
 
     /// True for a container, false for a virtual machine or another host.
-    var isContainer: Bool { isLight || driverName == DriverKind.containerName }
+    public var isContainer: Bool { isLight || driverName == DriverKind.containerName }
+
+    public static let maxDisks = 8
+
+    /// True without further software, disks, networks and folders.
+    public var isPlain: Bool { disksMB.isEmpty && cards.isEmpty && folders.isEmpty && customization == Customization() }
+
+    /// The reason why a container cannot be this machine; nil if it can.
+    public var conflictWithContainers: String? {
+        if !disksMB.isEmpty { return "further disks need a virtual machine, because a light one has this computer's devices" }
+        return customization.isFileServer ? "a file server needs a virtual machine, because NFS is a part of the kernel" : nil
+    }
+
+    /// Makes the paths on this computer absolute.
+    public mutating func resolvePaths(in folder: URL) {
+        folders = folders.map { $0.resolved(in: folder) }
+        customization.files = customization.files.map { $0.resolved(in: folder) }
+        customization.engine = customization.engine?.resolved(in: folder)
+    }
+
+    /// Checks what can be known before anything is created. The paths must be absolute.
+    public func check() throws(MachineError) {
+        if isContainer, let conflict = conflictWithContainers { throw .failed("\(conflict): create it without --light") }
+        guard disksMB.count <= Self.maxDisks else { throw .failed("a machine can have at most \(Self.maxDisks) further disks") }
+        if let problem = NetworkCard.problem(with: cards, besides: cidr) ?? SharedFolders.problem(with: folders) {
+            throw .failed(problem)
+        }
+        if let missing = (customization.files.map(\.host) + [customization.engine?.path].compactMap(\.self))
+            .first(where: { !FileManager.default.fileExists(atPath: $0) })
+        {
+            throw .failed("\(missing) does not exist")
+        }
+        guard isPlain || (try? DriverKind(name: driverName)) == .libvirt else {
+            throw .failed(
+                "the driver \(driverName) uses an existing host as it is: versions, provisioning, disks, networks and folders need libvirt"
+            )
+        }
+    }
 }

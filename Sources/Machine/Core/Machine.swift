@@ -146,6 +146,7 @@ extension Machine {
         log("Stopping \"\(name)\"...")
         if try await [.stopped, .saved].contains(state()) { throw MachineError.alreadyStopped(name) }
         try await driver.stop(log: log)
+        await SharedFolders(self).stopServer()
         log("Machine \"\(name)\" was stopped.")
     }
 
@@ -153,6 +154,7 @@ extension Machine {
         log("Killing \"\(name)\"...")
         if try await [.stopped, .saved].contains(state()) { throw MachineError.alreadyStopped(name) }
         try await driver.kill()
+        await SharedFolders(self).stopServer()
         log("Machine \"\(name)\" was killed.")
     }
 
@@ -171,6 +173,7 @@ extension Machine {
         let lock = try? FileLock.tryAcquire(removalLock)
         defer { withExtendedLifetime(lock) {} }
         try await driver.remove(log: log)
+        await SharedFolders(self).stopServer()
         try store.removeFolder(of: name)
     }
 
@@ -193,6 +196,7 @@ extension Machine {
         try await provisioner.waitForSSH()
         log("Detecting the provisioner...")
         try await provisioner.ensureRegistry()
+        try await SharedFolders(self).startServer()
         // A firewall may have been switched on since the machine was created. The machine runs, so that is no error.
         let firewall = HostFirewall.current
         if firewall.hasUFW || firewall.hasFirewalld, let obstacle = try? await NetworkProbe(machine: self).obstacle() {

@@ -100,7 +100,7 @@ extension Machines {
         }
         var running: [LibvirtDriver] = []
         for driver in drivers where try await driver.state() != .stopped { running.append(driver) }
-        try await resumeAll(running) { if !unresponsive.contains($0.name) { try await waitUntilUsable($0, log: log) } }
+        try await resumeAll(running) { try await waitUntilUsable($0, awaitsEngine: !unresponsive.contains($0.name), log: log) }
     }
 
     /// Removes a checkpoint from all machines that have it.
@@ -167,8 +167,10 @@ extension Machines {
         }
     }
 
-    private func waitUntilUsable(_ driver: LibvirtDriver, log: @escaping Log) async throws {
+    private func waitUntilUsable(_ driver: LibvirtDriver, awaitsEngine: Bool = true, log: @escaping Log) async throws {
         let provisioner = Provisioner(machine: try machine(driver.name), log: log)
+        try await SharedFolders(provisioner.machine).startServer()
+        guard awaitsEngine else { return }
         try await provisioner.ensureRegistry()
         try await provisioner.waitForEngine()
     }

@@ -17,13 +17,16 @@ extension Machines {
         do {
             try await certificates.ensure(log: log)
             log("Running pre-create checks...")
-            let configuration = try configuration(for: request, kind: kind)
+            do { try request.check() } catch { throw MachineError.preCreateCheck("\(error)") }
             switch kind {
-            case .libvirt where request.isContainer: try await createContainer(request, configuration, log: log)
-            case .libvirt: try await createVirtualMachine(request, configuration, log: log)
-            case .generic: try await configureHost(request, configuration, log: log)
+            case .libvirt:
+                let layer = try await LayerBuilder(machines: self, request: request) { log("(\(request.name)) \($0)") }.ensure()
+                let machine = try await createDomain(request, upon: layer, log: log)
+                try await (machine.driver as? any DomainDriver)?.configureCards()
+                try await SharedFolders(machine).mount()
+            case .generic: try await configureHost(request, configuration(for: request, kind: kind), log: log)
             case .none:
-                try stage(configuration)
+                try stage(configuration(for: request, kind: kind))
                 log("Creating machine...")
                 try certificates.copyClientFiles(to: store.stagingFolder(of: request.name))
             }
@@ -34,6 +37,7 @@ extension Machines {
             await Task { [self] in await cleanUp(request, log: log) }.value
             throw error
         }
+        if !request.folders.isEmpty { try await SharedFolders(machine(request.name)).startServer() }
         if kind != .none { log("Docker is up and running!") }
     }
 
@@ -94,6 +98,9 @@ extension Machines {
             driver.domainName = store.libvirtNames.domain(request.name)
             driver.orchestrator = request.orchestrator
             driver.imageOrder = request.imageOrder
+            driver.disks = request.disksMB.isEmpty ? nil : request.disksMB
+            driver.cards = request.cards.isEmpty ? nil : request.cards
+            driver.folders = request.folders.isEmpty ? nil : request.folders
         }
         let auth = AuthOptions(
             certificateFolder: store.certificates.path, authorityPath: certificates.paths.authority.path,
@@ -141,9 +148,32 @@ extension Machines {
 
     // MARK: - Driver libvirt
 
+    /// Creates a virtual machine or a container in its staging folder, and waits until its engine answers.
+    func createDomain(_ request: CreateRequest, upon layer: CustomLayer?, log: @escaping Log) async throws -> Machine {
+        let configuration = try configuration(for: request, kind: .libvirt)
+        return request.isContainer
+            ? try await createContainer(request, configuration, layer, log: log)
+            : try await createVirtualMachine(request, configuration, layer, log: log)
+    }
+
+    /// Adds the addresses to the configuration of a new machine, and returns the subnet of the first one.
+    private func reserveAddresses(
+        for request: CreateRequest, _ configuration: inout HostConfiguration, _ resources: SharedResources
+    ) async throws -> IPv4Subnet {
+        let (driver, subnet) = try await resources.reserveAddresses(for: request, configuration.driver) {
+            [configuration] driver in
+            var configuration = configuration
+            configuration.driver = driver
+            try stage(configuration)
+        }
+        configuration.driver = driver
+        try stage(configuration)
+        return subnet
+    }
+
     private func createVirtualMachine(
-        _ request: CreateRequest, _ configuration: HostConfiguration, log: @escaping Log
-    ) async throws {
+        _ request: CreateRequest, _ configuration: HostConfiguration, _ layer: CustomLayer?, log: @escaping Log
+    ) async throws -> Machine {
         var configuration = configuration
         let (image, swarmdDisk) = try await preCreateChecks(request)
         configuration.driver.image = image.digest
@@ -151,19 +181,16 @@ extension Machines {
         log("Creating machine...")
         let driverLog: Log = { log("(\(request.name)) \($0)") }
         let (recipe, template, templateUse) = try await Self.explaining(Self.driverError) {
-            let recipe = try await resources.recipe(for: request, image: image, swarmdDisk: swarmdDisk, log: driverLog)
+            let recipe = try await resources.recipe(
+                for: request, image: image, swarmdDisk: swarmdDisk, layer: layer, log: driverLog)
             if !recipe.hardwareAcceleration, let reason = resources.acceleration.lastVerdict?.reason {
                 driverLog(
                     "Emulating the processor, which is slow: \(reason). \"--light\" creates containers instead, which are about ten times "
                         + "faster and share this computer's kernel.")
             }
-            let (reservation, subnet) = try await resources.reserveAddress(for: request)
-            configuration.driver.ipAddress = reservation.address
-            configuration.driver.macAddress = reservation.mac
-            configuration.driver.hostOnlyCIDR = subnet.description
-            // Building a template takes minutes, and whoever is interrupted meanwhile has to release the address.
-            try stage(configuration)
-            let (template, use) = try await self.template(recipe, for: request, subnet: subnet, log: driverLog)
+            let subnet = try await reserveAddresses(for: request, &configuration, resources)
+            let builder = templateBuilder(for: request, subnet: subnet, daemonFile: layer?.daemonFile)
+            let (template, use) = request.startsCold ? (nil, nil) : try await self.template(recipe, from: builder, log: driverLog)
             return (recipe, template, use)
         }
         configuration.driver.swarmdDigest = recipe.swarmd?.digest
@@ -173,7 +200,8 @@ extension Machines {
         let driver = libvirtDriver(configuration.driver, timeout: request.timeout)
         let machine = machine(configuration, driver: driver, folder: store.stagingFolder(of: request.name))
         let provisioner = Provisioner(
-            machine: machine, log: log, timeout: request.timeout, removesOnFailure: !request.keepsOnFailure)
+            machine: machine, log: log, timeout: request.timeout, removesOnFailure: !request.keepsOnFailure,
+            daemonFile: layer?.daemonFile)
         // Generating keys takes as long as a fork, so both happen at once.
         async let keys: Void = {
             driverLog("Creating SSH key...")
@@ -202,6 +230,7 @@ extension Machines {
         }
         try await keys
         try await provision(driver, forkOf: isFork ? template : nil, with: provisioner)
+        return machine
     }
 
     private static let driverError = "Error in driver during machine creation"
@@ -239,14 +268,12 @@ extension Machines {
 
     /// Returns the template to fork, built if necessary, and a lock that prevents its removal; nil if the machine has to boot.
     private func template(
-        _ recipe: TemplateRecipe, for request: CreateRequest, subnet: IPv4Subnet, log: @escaping Log
+        _ recipe: TemplateRecipe, from builder: TemplateBuilder, log: @escaping Log
     ) async throws -> (MachineTemplate?, FileLock?) {
-        guard !request.startsCold else { return (nil, nil) }
         guard TemplateBuilder.isPossible(uri: host.uri) else {
             log("Booting the machine, because forking requires a local libvirt and \(host.uri) is on another host.")
             return (nil, nil)
         }
-        let builder = templateBuilder(for: request, subnet: subnet)
         while true {
             let template: MachineTemplate
             do { template = try await builder.ensure(recipe, log: log).template } catch let error as TemplateBuilder.Failure {
@@ -267,7 +294,9 @@ extension Machines {
 
 extension Machines {
     /// Creates a machine that runs as a container. Its identity is complete before it starts.
-    func createContainer(_ request: CreateRequest, _ configuration: HostConfiguration, log: @escaping Log) async throws {
+    private func createContainer(
+        _ request: CreateRequest, _ configuration: HostConfiguration, _ layer: CustomLayer?, log: @escaping Log
+    ) async throws -> Machine {
         var configuration = configuration
         let resources = SharedResources(host: containerHost, store: store)
         let (image, swarmd) = try await preCreateChecks(request, resources)
@@ -277,26 +306,21 @@ extension Machines {
         try stage(configuration)
         log("Creating machine...")
         let driverLog: Log = { log("(\(request.name)) \($0)") }
-        let (reservation, subnet) = try await Self.explaining(Self.driverError) {
-            try await resources.reserveAddress(for: request)
-        }
-        configuration.driver.ipAddress = reservation.address
-        configuration.driver.macAddress = reservation.mac
-        configuration.driver.hostOnlyCIDR = subnet.description
-        try stage(configuration)
+        _ = try await Self.explaining(Self.driverError) { try await reserveAddresses(for: request, &configuration, resources) }
 
         let folder = store.stagingFolder(of: request.name)
         let driver = containerDriver(configuration.driver, folder: folder)
         let machine = machine(configuration, driver: driver, folder: folder)
         let provisioner = Provisioner(
-            machine: machine, log: log, timeout: request.timeout, removesOnFailure: !request.keepsOnFailure)
+            machine: machine, log: log, timeout: request.timeout, removesOnFailure: !request.keepsOnFailure,
+            daemonFile: layer?.daemonFile)
         driverLog("Creating SSH key...")
         try await SSHClient.makeKey(at: folder.appending(path: "id_rsa").path)
         try provisioner.makeCertificates()
         let identity = try await provisioner.makeIdentity()
         try await Self.explaining(Self.driverError) {
             driverLog("Starting the container...")
-            try await driver.create(identity, swarmd: swarmd, work: folder, log: driverLog)
+            try await driver.create(identity, swarmd: swarmd, layer: layer, work: folder, log: driverLog)
         }
         log("Waiting for machine to be running, this may take a few minutes...")
         try await Self.explaining("Error running provisioning") {
@@ -306,6 +330,7 @@ extension Machines {
             log("Checking connection to Docker...")
             try await provisioner.waitForEngine()
         }
+        return machine
     }
 
     private func preCreateChecks(

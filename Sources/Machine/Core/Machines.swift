@@ -98,13 +98,16 @@ extension Machines {
         return (template.digest, built)
     }
 
-    /// - Parameter subnet: the network of the first machines that fork the template.
-    func templateBuilder(for request: CreateRequest, subnet: IPv4Subnet) -> TemplateBuilder {
+    /// - Parameters:
+    ///   - subnet: the network of the first machines that fork the template.
+    ///   - daemonFile: the settings of the template's ``CustomLayer``.
+    func templateBuilder(for request: CreateRequest, subnet: IPv4Subnet, daemonFile: String? = nil) -> TemplateBuilder {
         let registry = ImageRegistry(store: store, address: IPv4Subnet.text(subnet.host))
         return TemplateBuilder(
             host: host, store: store, timeout: request.timeout,
             engine: EngineConfiguration(
-                provider: request.driverName, options: EngineOptions(), mirror: registry.url(port: request.imageOrder.port)))
+                provider: request.driverName, options: EngineOptions(), mirror: registry.url(port: request.imageOrder.port),
+                provisioned: daemonFile))
     }
 
     /// Removes a template.
@@ -161,6 +164,10 @@ extension Machine {
         try await shell.check(
             ShellScript(PackageResources.upgrade_sh).text(with: []), doing: "upgrading docker in \"\(name)\"",
             timeout: .seconds(1800))
+        if try await shell.run("readlink /usr/local/lib/docker-engine/current | grep -vx debian", timeout: .seconds(60)).succeeded
+        {
+            log("\"\(name)\" keeps the version of Docker that was chosen for it: --engine-version chooses another one.")
+        }
         log("Restarting docker...")
         // systemd refuses a unit that was started several times within a minute.
         try await shell.check(

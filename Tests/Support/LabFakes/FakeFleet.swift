@@ -111,6 +111,16 @@ package final class FakeFleet: Fleet, Sendable {
         _ = state.withLock { $0.outdated.remove(name) }
     }
 
+    package func changeEngine(of name: String, to engine: EngineSource) async throws -> String {
+        record("changeEngine \(name) \(engine)")
+        try failIfAsked("changeEngine")
+        return engine.description
+    }
+
+    package func fetch(_ engine: EngineSource, log: @escaping @Sendable (String) -> Void) async throws {
+        try failIfAsked("fetch")
+    }
+
     package func start(_ name: String) async throws {
         record("start \(name)")
         try change(name) { $0.state = .running }

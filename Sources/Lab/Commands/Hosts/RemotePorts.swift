@@ -1,4 +1,5 @@
 import Foundation
+import LabCore
 import LabHosts
 import Processes
 import Synchronization
@@ -29,8 +30,7 @@ struct RemotePorts {
                     continue
                 }
                 let address = "\(words[1]):\(port)"
-                // Only root can listen on the first ports.
-                let local = try await connection.forward(preferred: port < 1024 ? port + 8000 : port, to: address)
+                let local = try await connection.forward(preferred: PortRelay.preferredPort(for: port), to: address)
                 open[port] = (local, address)
                 Terminal.print("http://localhost:\(local) leads to port \(port) of the lab")
             }

@@ -2,11 +2,14 @@ import ArgumentParser
 import Foundation
 import LabCore
 import LabFile
+import Synchronization
 
 struct Forward: LabVerb {
     static let configuration = CommandConfiguration(
-        abstract: "Let the published ports of a lab on another computer answer at localhost, until Ctrl-C.",
-        discussion: "Follows the swarm: ports of new services are added. For a lab on this computer, it prints the addresses.")
+        abstract: "Let the published ports of a lab answer at localhost, until Ctrl-C.",
+        discussion:
+            "Follows the swarm: ports of new services are added. Ports below 1024 become port + 8000, and taken ones any free port."
+    )
 
     @OptionGroup var options: LabOptions
 
@@ -25,19 +28,41 @@ struct Forward: LabVerb {
             throw LabError("lab \"\(workspace.name)\" is not up: \(workspace.command("up"))")
         }
         var known: [Int: String] = [:]
+        var relays: [Int: Task<Void, any Error>] = [:]
+        defer { for relay in relays.values { relay.cancel() } }
+        let entrance = Entrance()
         do {
             try await LabWatch(workspace).run { live in
                 let address = live.addresses.first
+                entrance.address.withLock { $0 = address ?? $0 }
                 let ports =
                     address.map { address in Dictionary(uniqueKeysWithValues: live.meshPorts.map { ($0, address) }) } ?? [:]
                 for port in known.keys.sorted() where ports[port] == nil {
                     Terminal.print(print ? "\(port)" : "Port \(port) is no longer published")
+                    relays.removeValue(forKey: port)?.cancel()
                 }
                 for (port, address) in ports.sorted(by: { $0.key < $1.key }) where known[port] != address {
                     Terminal.print(print ? "\(port) \(address)" : "http://\(address):\(port)")
+                    if !print, relays[port] == nil { relays[port] = await relay(port, to: entrance) }
                 }
                 known = ports
             }
         } catch is CancellationError {}  // the usual end
+    }
+
+    /// The machine that gets new connections. Another one takes its place when it stops.
+    private final class Entrance: Sendable {
+        let address = Mutex("")
+    }
+
+    private func relay(_ port: Int, to entrance: Entrance) async -> Task<Void, any Error>? {
+        do {
+            let relay = try await PortRelay(to: port)
+            Terminal.print("http://localhost:\(relay.port) leads to port \(port) of the lab")
+            return Task { try await relay.run { entrance.address.withLock { $0 } } }
+        } catch {
+            Terminal.printError("cannot listen on localhost for port \(port): \(error)")
+            return nil
+        }
     }
 }

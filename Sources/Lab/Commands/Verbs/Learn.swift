@@ -76,7 +76,9 @@ struct Learn: LabVerb {
         let progress = ProgressPrinter(file: found.file.shownPath)
         defer { progress.finish() }
         let isLight = try await isLight(found.topology, note: { progress(.note($0)) })
-        let workspace = try await options.workspace(lab, orchestrator: up.orchestrator, isLight: isLight) { progress($0) }
+        let workspace = try await options.workspace(lab, orchestrator: up.orchestrator, isLight: isLight, engine: up.engine()) {
+            progress($0)
+        }
         let name = workspace.name
         do {
             let lock = try await workspace.waitForLock()

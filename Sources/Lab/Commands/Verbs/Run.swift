@@ -77,15 +77,40 @@ struct Run: LabVerb {
             lab = each.removeLast()
         }
         if !each.isEmpty, step != nil { throw ValidationError("--each needs all steps of the lab, so leave --step out") }
+        if try up.engines().count > 1, keep || checkpointSteps || from != nil || onFailure == .checkpoint || up.keepOnFailure {
+            throw ValidationError("Each --engine-version needs new machines, so the lab cannot stay up: give one version")
+        }
     }
 
     func run() async throws {
         defer { self.options.removeUnusedInstance() }
+        let engines = try up.engines()
+        guard engines.count > 1 else { return try finish([await run(with: up, after: [])]) }
+        guard try options.store.load(options.find(lab).topology.name) == nil else {
+            throw LabError("the lab is up, but each --engine-version needs new machines: take it down first (lab down)")
+        }
+        for engine in engines { try await options.fleet().fetch(engine) { Terminal.write($0 + "\n", to: .errors) } }
+        var reports: [RunReport] = []
+        for engine in engines where reports.last?.interrupted != true {
+            var up = up
+            up.engineVersion = engine.argument
+            reports.append(try await run(with: up, after: reports))
+        }
+        Terminal.write("\n" + reports.map { summary($0) + "\n" }.joined(), to: format == .json ? .errors : .output)
+        try finish(reports)
+    }
+
+    private func finish(_ reports: [RunReport]) throws {
+        if let status = reports.map(\.exitStatus).max(), status != 0 { throw ExitCode(status) }
+    }
+
+    /// - Parameter earlier: the runs with other engines, which share the JUnit file.
+    private func run(with up: UpOptions, after earlier: [RunReport]) async throws -> RunReport {
         let scripts = try ScriptSelection.files(each, in: URL(filePath: FileManager.default.currentDirectoryPath))
-        let failures = FailureRecorder.Options(artifacts: try artifactFolder(), savesMachines: onFailure == .checkpoint)
+        let failures = FailureRecorder.Options(artifacts: try artifactFolder(for: up), savesMachines: onFailure == .checkpoint)
         let stream = format == .json ? CommandContext.Stream.errors : .output
         let printer = ProgressPrinter(file: try options.find(lab).file.shownPath, stream: stream)
-        try await options.withLockedLab(lab, up: up, progress: printer) { workspace, progress in
+        return try await options.withLockedLab(lab, up: up, progress: printer) { workspace, progress in
             let runner = LabRunner.Options(
                 continues: continues, only: try step.map { try Pattern($0) }, timeout: timeout?.duration,
                 createsCheckpoints: checkpointSteps, failures: failures, scripts: scripts)
@@ -99,7 +124,7 @@ struct Run: LabVerb {
                     progress(.note("No summary for GitHub: \(error.localizedDescription)"))
                 }
                 guard let junit else { return }
-                try Data(JUnit.document(report).utf8).write(to: URL(filePath: junit), options: .atomic)
+                try Data(JUnit.document(earlier + [report]).utf8).write(to: URL(filePath: junit), options: .atomic)
             }.run()
             progress.finish()
             Terminal.write(summary(report) + "\n", to: stream)
@@ -109,14 +134,17 @@ struct Run: LabVerb {
                     "Rewind to a step with: \(workspace.command("rewind")) \(last.name); "
                         + "continue the run from there with: \(workspace.command("run")) --from \(last.name)\n", to: stream)
             }
-            if report.exitStatus != 0 { throw ExitCode(report.exitStatus) }
+            return report
         }
     }
 
     /// Creates the folder before the machines, in case that fails.
-    private func artifactFolder() throws -> URL? {
+    private func artifactFolder(for run: UpOptions) throws -> URL? {
         guard let artifacts else { return nil }
-        let folder = URL(filePath: artifacts, directoryHint: .isDirectory).absoluteURL
+        var folder = URL(filePath: artifacts, directoryHint: .isDirectory).absoluteURL
+        if try up.engines().count > 1, let name = run.engineVersion?.split(separator: "/").last {
+            folder.append(path: "docker-\(name)")
+        }
         do { try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true) } catch {
             throw LabError("--artifacts: cannot create \(folder.path): \(error.localizedDescription)")
         }
@@ -144,7 +172,9 @@ struct Run: LabVerb {
             (report.skipped, "skipped"),
         ].filter { $0.0 > 0 }.map { "\($0.0) \($0.1)" }.joined(separator: ", ")
         let verdict = report.exitStatus == 0 ? Colour.green("passed") : Colour.red("FAILED")
-        return "Lab \"\(report.lab)\" \(verdict): \(report.results.count) steps, \(counts.isEmpty ? "none run" : counts) "
+        let engine = report.engineVersion.map { " with Docker \($0)" } ?? ""
+        return
+            "Lab \"\(report.lab)\" \(verdict)\(engine): \(report.results.count) steps, \(counts.isEmpty ? "none run" : counts) "
             + "(\(report.duration.brief))"
     }
 }

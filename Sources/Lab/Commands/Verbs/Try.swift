@@ -57,6 +57,7 @@ struct Try: LabVerb {
         defer { progress.finish() }
         var run = TrialRun(root: options.ownStore, instance: options.chosenInstance, fleet: options.fleet(of:)) { progress($0) }
         (run.keepsSwarm, run.orchestrator, run.isLight, run.up) = (keep, up.orchestrator, up.isLight, up.lab)
+        run.engine = try up.engine()
         let status = try await run.run(
             stack, from: file, managers: managers, workers: workers, timeout: timeout?.duration ?? .seconds(300)
         ) { status, lab in

@@ -112,12 +112,12 @@ public struct FaultList: Sendable {
 
     /// Brings machines into the state that the list describes.
     private func update(_ machines: Set<String>) async throws {
-        let addresses = try await lab.machines().reduce(into: [:]) { addresses, machine in
-            addresses[machine.name] = machine.address.flatMap { IPv4Address($0) }?.description
-        }
+        let present = try await lab.machines()
+        let addresses = present.reduce(into: [:]) { $0[$1.name] = $1.address.flatMap { IPv4Address($0) }?.description }
+        let further = present.reduce(into: [:]) { $0[$1.name] = $1.furtherAddresses.compactMap { IPv4Address($0)?.description } }
         let (faults, names) = (all(), names)
         try await run(on: machines) { name in
-            (["begin"], FaultPlan(of: name, faults: faults, machines: names, addresses: addresses, now: Date()))
+            (["begin"], FaultPlan(of: name, faults: faults, machines: names, addresses: addresses, further: further, now: Date()))
         }
     }
 

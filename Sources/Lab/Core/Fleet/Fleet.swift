@@ -34,6 +34,12 @@ public protocol Fleet: Sendable {
     /// Replaces a machine's swarmd by the one on this host. If that one does not start, the machine continues with its own.
     func updateSwarmd(_ name: String) async throws
 
+    /// Changes the engine of a running machine, and returns its version. If it does not start, the machine continues with its own.
+    func changeEngine(of name: String, to engine: EngineSource) async throws -> String
+
+    /// Downloads or unpacks an engine, so that ``changeEngine(of:to:)`` finds it.
+    func fetch(_ engine: EngineSource, log: @escaping @Sendable (String) -> Void) async throws
+
     /// Starts a stopped machine and returns when its engine responds.
     func start(_ name: String) async throws
 

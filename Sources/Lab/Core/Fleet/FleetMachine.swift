@@ -13,6 +13,8 @@ public struct FleetMachine: Sendable, Equatable {
     public var url: String?
     /// The libvirt network; nil for other hosts.
     public var network: String?
+    /// The addresses of `eth1` and so on.
+    public var furtherAddresses: [String] = []
 
     public init(
         name: String, id: String? = nil, state: MachineState?, address: String? = nil, url: String? = nil, network: String? = nil

@@ -30,8 +30,10 @@ public struct LibvirtFleet: Fleet {
         guard let state = try? await machine.state() else {
             return FleetMachine(name: name, id: id, state: nil, network: network)
         }
-        return FleetMachine(
+        var described = FleetMachine(
             name: name, id: id, state: state, address: machine.address(in: state), url: machine.url(in: state), network: network)
+        described.furtherAddresses = machine.configuration.driver.cards?.compactMap(\.address) ?? []
+        return described
     }
 
     public func check(_ orchestrator: Orchestrator) throws { try machines.check(orchestrator) }
@@ -45,6 +47,14 @@ public struct LibvirtFleet: Fleet {
     public func withOtherSwarmd(among names: [String]) async -> [String] { await machines.withOtherSwarmd(among: names) }
 
     public func updateSwarmd(_ name: String) async throws { try await machines.machine(name).updateSwarmd { _ in } }
+
+    public func changeEngine(of name: String, to engine: EngineSource) async throws -> String {
+        try await machines.machine(name).changeEngine(to: engine) { _ in }
+    }
+
+    public func fetch(_ engine: EngineSource, log: @escaping @Sendable (String) -> Void) async throws {
+        _ = try await EngineCache(store: machines.store).archive(for: engine, log: log)
+    }
 
     public func start(_ name: String) async throws { try await machines.machine(name).start { _ in } }
 

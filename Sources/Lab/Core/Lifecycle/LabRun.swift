@@ -39,6 +39,7 @@ public struct LabRun: Sendable {
         try checkSelection()
         try checkContainers()
         try checkStacks()
+        try await fetchEngines()
         // Single steps need what the others have left.
         if options.from == nil, options.runner.only == nil {
             try await LabDown(lab.name, fleet: lab.fleet, store: lab.store, events: lab.events).runIfAbandoned()
@@ -55,9 +56,10 @@ public struct LabRun: Sendable {
             if !wasUp || !summary.isNothing { lab.events(.note("Lab \"\(lab.name)\" is up")) }
             if options.runner.createsCheckpoints { try await removeStepCheckpoints() }
         }
-        let report: RunReport
+        var report: RunReport
         do {
             report = try await LabRunner(lab, options: runner).run()
+            report.engineVersion = lab.topology.engine?.description
             try finished(report)
         } catch {
             try await takeDown(wasUp)
@@ -137,6 +139,13 @@ public struct LabRun: Sendable {
             if case .run(_, on: .host) = step.action { return }
             guard case .deploy(let files, let name) = step.action else { continue }
             _ = try lab.stack(files, name: name, environment: ProcessInfo.processInfo.environment)
+        }
+    }
+
+    /// Finds out before anything is created whether the engines of upgrades can be had. A step may still write a file.
+    private func fetchEngines() async throws {
+        for case .upgrade(let upgrade) in lab.topology.steps.map(\.action) where upgrade.engine.path == nil {
+            try await lab.fleet.fetch(upgrade.engine) { lab.events(.note($0)) }
         }
     }
 

@@ -56,12 +56,14 @@ public struct LabUp: Sendable {
         let present = try await lab.fleet.machines()
         try checkOwnership(present, owned: Set(before?.machines ?? []))
         try checkOrchestrator(present, before)
+        try checkRequests(present, before)
         let images = try await LocalImage.find(lab.topology.images, in: lab.file.deletingLastPathComponent())
 
         var state = before ?? LabState(name: lab.name, file: lab.file.path, source: lab.source)
         state.source = lab.source
         state.orchestrator = lab.topology.orchestrator
         state.isLight = lab.topology.isLight
+        state.engineVersion = lab.topology.engine?.argument
         state.isTemporary = lab.isTemporary
         // Save the names before creating machines, so that `lab down` can remove them after a crash.
         state.machines = state.machines + lab.topology.machines.map(\.name).filter { !state.machines.contains($0) }
@@ -145,6 +147,20 @@ public struct LabUp: Sendable {
         if !lab.topology.machines.allSatisfy({ existing.contains($0.name) }) { try lab.fleet.check(wanted) }
     }
 
+    /// Checks that the missing machines can be as the lab file describes them.
+    private func checkRequests(_ present: [FleetMachine], _ before: LabState?) throws {
+        if let engine = lab.topology.engine, let before, before.engineVersion != engine.argument {
+            throw LabError(
+                "lab \"\(lab.name)\" is up without --engine-version \(engine); take it down first (\(lab.command("down"))), "
+                    + "or change its engines with docker-machine upgrade --engine-version")
+        }
+        if lab.store.instance != nil, let conflict = lab.topology.conflictWithInstances { throw LabError(conflict) }
+        for machine in lab.topology.machines
+        where machine.creation == .up && !present.contains(where: { $0.name == machine.name }) {
+            do { try lab.request(for: machine).check() } catch { throw LabError("machine \"\(machine.name)\": \(error)") }
+        }
+    }
+
     // MARK: Machines
 
     private func bringUpMachines(_ present: [FleetMachine], _ created: borrowing Mutex<[String]>) async throws -> Summary {
@@ -172,7 +188,7 @@ public struct LabUp: Sendable {
             try await forEachConcurrently(missing, limit: options.parallel) { machine in
                 do {
                     events(.machine(machine.name, "creating"))
-                    var request = topology.request(for: machine)
+                    var request = lab.request(for: machine)
                     request.network = request.network ?? network
                     try await fleet.create(request) { events(.machine(machine.name, $0)) }
                     ready.add(machine.name)

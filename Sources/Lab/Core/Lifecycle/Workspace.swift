@@ -29,15 +29,17 @@ public struct Workspace: Sendable {
     /// - Parameters:
     ///   - orchestrator: replaces that of the lab.
     ///   - isLight: true if the user asks for light machines.
+    ///   - engine: replaces the versions of the lab's engines.
     public init(
         _ found: LabLocator.Found, fleet: any Fleet, store: LabStore, orchestrator: Orchestrator? = nil, isLight: Bool = false,
-        events: @escaping LabEvents = { _ in }
+        engine: EngineSource? = nil, events: @escaping LabEvents = { _ in }
     ) throws {
         var topology = found.topology
         topology.orchestrator = orchestrator ?? LabState.orchestrator(of: topology, store: store)
         // Another instance probably uses the subnet of the lab file.
         if store.instance != nil { topology.network = nil }
         topology.isLight = try isLight || store.load(topology.name)?.isLight ?? false
+        topology.engine = try engine ?? store.load(topology.name)?.engineVersion.map(EngineSource.init)
         self.init(topology: topology, file: found.file, source: found.source, fleet: fleet, store: store, events: events)
     }
 
@@ -61,11 +63,16 @@ public struct Workspace: Sendable {
         [
             "MACHINE_ORCHESTRATOR": topology.orchestrator.rawValue, "MACHINE_LIGHT": topology.isLight ? "1" : "0",
             "MACHINE_STAND_INS": topology.imageOrder == .standInsFirst ? "1" : "0",
-        ]
+        ].merging(topology.engine.map { ["MACHINE_ENGINE_VERSION": $0.argument] } ?? [:]) { $1 }
     }
 
     /// The environment of a shell on the host in which `docker-machine` creates and finds the lab's machines.
     public var shellEnvironment: [String: String] { fleet.hostEnvironment(with: hostEnvironment) }
+
+    /// The request that creates one of the lab's machines.
+    func request(for machine: TopologyMachine) -> CreateRequest {
+        topology.request(for: machine, in: file.deletingLastPathComponent())
+    }
 
     /// The same lab, without reports of progress.
     var quiet: Workspace {

@@ -29,7 +29,7 @@ public struct GitHubReport: Sendable {
     /// Adds a table to the summary of the job.
     public func addSummary(_ report: RunReport) throws {
         guard let summary else { return }
-        var text = "### Lab \(Self.cell(report.lab)): \(report.exitStatus == 0 ? "passed" : "failed")\n\n"
+        var text = "### Lab \(Self.cell(report.title)): \(report.exitStatus == 0 ? "passed" : "failed")\n\n"
         text += "| step | result | time | |\n|---|---|--:|---|\n"
         for result in report.results {
             let reason = result.verdict.reason.map { Self.cell(String($0.prefix(300))) } ?? ""

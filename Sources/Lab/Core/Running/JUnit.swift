@@ -2,19 +2,28 @@ import Foundation
 
 /// Formats a report as JUnit XML, which CI systems can display.
 public enum JUnit {
-    public static func document(_ report: RunReport) -> String {
-        let counts =
-            #"tests="\#(report.results.count)" failures="\#(report.failed)" errors="\#(report.errors)" skipped="\#(report.skipped)""#
-        let time = #"time="\#(seconds(report.duration))""#
+    public static func document(_ report: RunReport) -> String { document([report]) }
+
+    /// Returns a document with one suite for each run.
+    public static func document(_ reports: [RunReport]) -> String {
+        #"<?xml version="1.0" encoding="UTF-8"?>"# + "\n<testsuites \(totals(reports))>\n" + reports.map(suite).joined()
+            + "</testsuites>\n"
+    }
+
+    private static func totals(_ reports: [RunReport]) -> String {
+        let all = RunReport(lab: "", duration: reports.reduce(.zero) { $0 + $1.duration }, results: reports.flatMap(\.results))
+        return #"tests="\#(all.results.count)" failures="\#(all.failed)" errors="\#(all.errors)" skipped="\#(all.skipped)" "#
+            + #"time="\#(seconds(all.duration))""#
+    }
+
+    private static func suite(_ report: RunReport) -> String {
         let timestamp = report.started.formatted(.iso8601)
-        var xml = #"<?xml version="1.0" encoding="UTF-8"?>"# + "\n"
-        xml += "<testsuites \(counts) \(time)>\n"
-        xml += #"  <testsuite name="\#(report.lab.xmlEscaped)" \#(counts) \#(time) timestamp="\#(timestamp)">"# + "\n"
+        var xml = #"  <testsuite name="\#(report.title.xmlEscaped)" \#(totals([report])) timestamp="\#(timestamp)">"# + "\n"
         xml += "    <properties>\n"
         xml += #"      <property name="orchestrator" value="\#(report.orchestrator.rawValue)"/>"# + "\n"
         xml += "    </properties>\n"
-        for result in report.results { xml += testCase(result, in: report.lab) }
-        return xml + "  </testsuite>\n</testsuites>\n"
+        for result in report.results { xml += testCase(result, in: report.title) }
+        return xml + "  </testsuite>\n"
     }
 
     private static func testCase(_ result: StepResult, in lab: String) -> String {

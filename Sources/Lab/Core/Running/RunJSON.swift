@@ -38,6 +38,7 @@ public enum RunJSON {
         var event = "end"
         var lab: String
         var orchestrator: String
+        var engineVersion: String?
         var result: String
         var exitStatus: Int32
         var steps: Int
@@ -73,7 +74,7 @@ public enum RunJSON {
     public static func line(for report: RunReport) -> String {
         encoded(
             End(
-                lab: report.lab, orchestrator: report.orchestrator.rawValue,
+                lab: report.lab, orchestrator: report.orchestrator.rawValue, engineVersion: report.engineVersion,
                 result: report.interrupted ? "interrupted" : report.exitStatus == 0 ? "passed" : "failed",
                 exitStatus: report.exitStatus, steps: report.results.count, passed: report.passed, failed: report.failed,
                 errors: report.errors, skipped: report.skipped, seconds: seconds(report.duration)))

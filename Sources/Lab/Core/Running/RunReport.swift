@@ -9,6 +9,8 @@ public struct RunReport: Sendable, Equatable {
     public var duration: Duration
     public var results: [StepResult]
     public var interrupted: Bool
+    /// The value of `--engine-version`.
+    public var engineVersion: String?
 
     public init(
         lab: String, orchestrator: Orchestrator = .swarmd, started: Date = Date(), duration: Duration = .zero,
@@ -21,6 +23,9 @@ public struct RunReport: Sendable, Equatable {
         self.results = results
         self.interrupted = interrupted
     }
+
+    /// The name of the lab, which distinguishes runs with different engines.
+    public var title: String { engineVersion.map { "\(lab) (Docker \($0))" } ?? lab }
 
     public var passed: Int { results.count { $0.verdict == .passed } }
     public var failed: Int { results.count { if case .failed = $0.verdict { true } else { false } } }

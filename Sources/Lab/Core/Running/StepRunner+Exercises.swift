@@ -70,14 +70,14 @@ extension Step.Action {
     var hasOutput: Bool {
         switch self {
         case .run, .type: true
-        case .deploy, .fault, .wait, .check, .checkpoint, .rewind, .suspend, .resume: false
+        case .deploy, .upgrade, .fault, .wait, .check, .checkpoint, .rewind, .suspend, .resume: false
         }
     }
 
     /// False if the step only waits for something, or examines it.
     var changesMachines: Bool {
         switch self {
-        case .run, .type, .deploy, .fault, .checkpoint, .rewind, .suspend, .resume: true
+        case .run, .type, .deploy, .upgrade, .fault, .checkpoint, .rewind, .suspend, .resume: true
         case .wait, .check: false
         }
     }

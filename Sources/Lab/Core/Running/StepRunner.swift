@@ -155,6 +155,13 @@ struct StepRunner: Sendable {
             let stack = try lab.stack(files, name: name, environment: try await session.variables(with: fleet))
             attempt.mismatches = try await StackDeployment(lab, stack: stack, timeout: timeout(of: step)).run().mismatches
             guard attempt.mismatches.isEmpty else { return }
+        case .upgrade(let upgrade):
+            attempt.command =
+                "docker-machine upgrade --engine-version \(upgrade.engine) \(upgrade.machines.joined(separator: " "))"
+            let report = try await RollingUpgrade(lab: lab, upgrade: upgrade, timeout: timeout(of: step)).run()
+            attempt.outcome.append(Outcome(output: report.lines.map { $0 + "\n" }.joined()))
+            attempt.mismatches = report.mismatches
+            guard attempt.mismatches.isEmpty else { return }
         case .fault(let fault):
             if topology.isStrict, fault.verb == .heal, !FaultList(lab).hasFault(on: fault.machines) {
                 attempt.mismatches = [Mismatch(expected: "a fault to heal", actual: "none is in force: give it a longer \"for\"")]

@@ -23,9 +23,12 @@ public struct StackDeployment: Sendable {
     public func run(anew: Bool = false) async throws -> StackStatus {
         let manager = try await lab.answeringManager(within: .seconds(60))
         if anew { try await removeEarlier(on: manager) }
+        var stack = stack
+        if stack.dependsOnClient, let version = try await run("docker --version", on: manager).text.firstMatch(of: #/\d{1,4}/#) {
+            stack.clientVersion = Int(version.0) ?? stack.clientVersion
+        }
         for remark in stack.remarks { lab.events(.note(remark)) }
         try await checkOriginal(on: manager)
-        var stack = stack
         stack.replaceImages(with: try await ImageLoad(lab).loadWhereLocal(stack.images, for: lab.name))
         try await StackMounts(lab: lab, sources: stack.mounts).copy(anew: anew)
         for network in stack.externalNetworks {

@@ -14,6 +14,7 @@ package struct TrialRun {
     package var keepsSwarm = false
     package var orchestrator: Orchestrator?
     package var isLight = false
+    package var engine: EngineSource?
     package var up = LabUp.Options()
 
     package init(
@@ -44,7 +45,7 @@ package struct TrialRun {
         }
         var lab = try Workspace(
             .init(topology: topology, file: file.absoluteURL, source: source, warnings: []), fleet: await fleet(machines),
-            store: LabStore(root: machines.root), orchestrator: orchestrator, isLight: isLight, events: events)
+            store: LabStore(root: machines.root), orchestrator: orchestrator, isLight: isLight, engine: engine, events: events)
         let wasUp = try lab.store.load(lab.name) != nil
         lab.isTemporary = !keepsSwarm && !wasUp
         let down = LabDown(lab.name, fleet: lab.fleet, store: lab.store)

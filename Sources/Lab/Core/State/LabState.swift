@@ -11,6 +11,8 @@ public struct LabState: Codable, Sendable, Equatable {
     public var orchestrator: Orchestrator
     /// True if new machines are containers.
     public var isLight: Bool
+    /// The value of `--engine-version` with which the lab came up.
+    public var engineVersion: String?
     /// The machines that `lab down` removes. Recorded before they are created.
     public var machines: [String]
     public var created: Date
@@ -50,6 +52,7 @@ public struct LabState: Codable, Sendable, Equatable {
         source = try values.decode(String.self, forKey: .source)
         orchestrator = try values.decode(Orchestrator.self, forKey: .orchestrator)
         isLight = try values.decodeIfPresent(Bool.self, forKey: .isLight) ?? false
+        engineVersion = try values.decodeIfPresent(String.self, forKey: .engineVersion)
         machines = try values.decode([String].self, forKey: .machines)
         created = try values.decode(Date.self, forKey: .created)
         isComplete = try values.decode(Bool.self, forKey: .isComplete)

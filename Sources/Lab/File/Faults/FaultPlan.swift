@@ -34,12 +34,21 @@ package struct FaultPlan {
     ///   - machine: the name of the machine.
     ///   - machines: the names of all machines.
     ///   - addresses: the addresses of those that have one, by name.
-    package init(of machine: String, faults: [ActiveFault], machines: [String], addresses: [String: String], now: Date) {
+    ///   - further: the addresses of their other cards.
+    package init(
+        of machine: String, faults: [ActiveFault], machines: [String], addresses: [String: String],
+        further: [String: [String]] = [:],
+        now: Date
+    ) {
         effects = faults.map { active in
             let (fault, ends) = (active.fault, active.fault.ends(among: machines))
             let (isNamed, isEnd) = (fault.machines.contains(machine), ends.contains(machine))
             let (outward, inward) = (isNamed ? ends : [], isEnd ? fault.machines : [])
-            func peers(_ names: [String]) -> [String] { Set(names).subtracting([machine]).compactMap { addresses[$0] } }
+            func peers(_ names: [String]) -> [String] {
+                Set(names).subtracting([machine]).flatMap { name in
+                    addresses[name].map { [$0] + further[name, default: []] } ?? []
+                }
+            }
             return Effect(
                 kind: fault.kind, end: Int(active.end.timeIntervalSince(now).rounded(.up)), isNamed: isNamed,
                 receivers: peers(fault.isOneWay ? outward : outward + inward),

@@ -25,6 +25,7 @@ struct CheckpointsInScope {
             return suspendingStep == nil ? "step \(number) resumes the lab, which no earlier step suspends" : nil
         case .run(_, on: .machine(let machine)): return conflict.map { "step \(number) runs on \(machine) \($0)" }
         case .fault: return conflict.map { "step \(number) is a fault \($0)" }
+        case .upgrade: return conflict.map { "step \(number) upgrades engines \($0)" }
         case .deploy: return conflict.map { "step \(number) deploys a stack \($0)" }
         case .run, .wait, .check, .type: return nil
         }

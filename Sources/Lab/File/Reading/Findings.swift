@@ -1,3 +1,4 @@
+import MachineCore
 import Yams
 
 /// Collects all errors and warnings of a file, so that they can be reported together.
@@ -74,6 +75,26 @@ extension Findings {
             return nil
         }
         return value
+    }
+
+    /// Reads a size in MB.
+    func size(_ node: Node, _ what: String, in range: ClosedRange<Int>) -> Int? {
+        guard let size = node.scalar.flatMap({ Int(megabytes: $0.string) }) else {
+            error(node, "\(what) must be a size in MB such as 768, or 2G, not \(node.kind)")
+            return nil
+        }
+        guard range.contains(size) else {
+            error(node, "\(what) must be between \(range.lowerBound) and \(range.upperBound) MB, not \(size)")
+            return nil
+        }
+        return size
+    }
+
+    func parsed<Value>(_ node: Node, _ what: String, _ parse: (String) throws -> Value) -> Value? {
+        do { return try string(node, what).map(parse) } catch {
+            self.error(node, "\(what): \(error)")
+            return nil
+        }
     }
 
     func duration(_ node: Node, _ what: String) -> Duration? {

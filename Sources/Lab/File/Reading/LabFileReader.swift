@@ -13,11 +13,12 @@ struct LabFileReader {
         }
         let name = readName(lab)
         let orchestrator = lab.choice("orchestrator", Orchestrator.self) ?? .swarmd
-        let machines = readMachines(lab)
+        let named = readMachines(lab)
+        let network = AddressPlan(machines: named, findings: findings).check(in: readNetwork(lab))
         let variables = readVariables(lab)
         var topology = Topology(
-            name: name, summary: lab.localizedText("description") ?? "", orchestrator: orchestrator, network: readNetwork(lab),
-            machines: machines, variables: variables)
+            name: name, summary: lab.localizedText("description") ?? "", orchestrator: orchestrator, network: network,
+            machines: named.map(\.machine), variables: variables)
         topology.images = lab.strings("images") ?? []
         topology.imageOrder = lab.bool("standIns") == true ? .standInsFirst : .publicFirst
         topology.isStrict = lab.bool("strict") ?? false
@@ -61,8 +62,8 @@ struct LabFileReader {
 }
 
 extension LabFileReader {
-    /// Reads `managers`, `workers` and `machines`, in this order.
-    private func readMachines(_ lab: MappingReader) -> [TopologyMachine] {
+    /// Reads `managers`, `workers`, `machines` and `fileServer`, in this order.
+    private func readMachines(_ lab: MappingReader) -> [(machine: TopologyMachine, node: Node)] {
         let defaults =
             lab.mapping("defaults", "\"defaults\"", keys: LabKeys.settings).map(MachineSettings.init) ?? MachineSettings()
         var groups: [String: MachineSettings] = [:]
@@ -87,8 +88,22 @@ extension LabFileReader {
                 named.append((machine, value))
             }
         }
+        if let name = lab.string("fileServer"), let node = lab["fileServer"] {
+            if ["true", "false", "yes", "no"].contains(name.lowercased()) {
+                findings.error(node, "\"fileServer\" needs a name for the server, such as nas")
+            }
+            if !named.contains(where: { $0.machine.name == name }) {
+                // The defaults are for the swarm's nodes.
+                var server = TopologyMachine(name: name, role: .none)
+                server.request.memoryMiB = 512
+                named.append((server, node))
+            }
+            for index in named.indices where named[index].machine.name == name {
+                named[index].machine.request.customization.isFileServer = true
+            }
+        }
         check(named, lab)
-        return named.map(\.machine)
+        return named
     }
 
     /// Settings that machines inherit.
@@ -146,6 +161,12 @@ extension LabFileReader {
     }
 
     private func checkRole(_ machine: TopologyMachine, _ own: MachineSettings, _ reader: MappingReader?, _ node: Node) {
+        if machine.creation == .steps, !machine.request.isPlain || own.address != nil {
+            findings.error(
+                reader?.keyNode("create") ?? node,
+                "machine \"\(machine.name)\" is created by the lab's steps, so its version, provisioning, disks, folders and addresses "
+                    + "have to be options of docker-machine create")
+        }
         if machine.role == .none {
             for (key, given) in [("labels", !own.labels.isEmpty), ("availability", own.availability != nil)] where given {
                 findings.error(

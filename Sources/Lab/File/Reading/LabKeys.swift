@@ -2,20 +2,27 @@
 enum LabKeys {
     static let lab = [
         "name", "description", "orchestrator", "network", "defaults", "groups", "managers", "workers", "machines", "variables",
-        "images", "standIns", "strict", "steps",
+        "fileServer", "images", "standIns", "strict", "steps",
     ]
-    static let settings = ["memory", "cpus", "disk", "driver", "engine", "labels", "availability", "role", "create"]
-    static let machine = settings + ["group"]
+    static let settings = [
+        "memory", "cpus", "disk", "driver", "engine", "labels", "availability", "role", "create", "disks", "folders", "networks",
+        "provision",
+    ]
+    static let machine = settings + ["group", "ip"]
     static let set = settings.filter { $0 != "role" } + ["group", "count", "names", "first"]
-    static let engine = ["labels", "options", "insecureRegistries", "registryMirrors", "env"]
+    static let engine = ["labels", "options", "insecureRegistries", "registryMirrors", "env", "version"]
+    static let provision = ["packages", "files", "run"]
+    static let card = ["subnet", "mtu", "ip"]
     static let step = [
-        "name", "on", "run", "input", "deploy", "fault", "wait", "checkpoint", "rewind", "suspend", "resume", "expect", "until",
+        "name", "on", "run", "input", "deploy", "upgrade", "fault", "wait", "checkpoint", "rewind", "suspend", "resume", "expect",
+        "until",
         "repeat",
         "capture", "onFailure", "timeout", "text", "hint", "check",
     ]
     /// A step has at most one of these.
-    static let actions = ["run", "deploy", "fault", "wait", "checkpoint", "rewind", "suspend", "resume"]
+    static let actions = ["run", "deploy", "upgrade", "fault", "wait", "checkpoint", "rewind", "suspend", "resume"]
     static let deploy = ["files", "name"]
+    static let upgrade = ["to", "machines", "drain", "maxFailures"]
     static let check = ["on", "run", "input", "expect", "capture", "timeout", "missing"]
     static let fault = Fault.Verb.allCases.map(\.rawValue) + Fault.Setting.all.map(\.name)
     static let expect = Expectation.Key.allCases.map(\.rawValue)
@@ -29,6 +36,6 @@ enum LabKeys {
     private static let own: [String: [String]] = [
         "lab": lab, "settings": settings, "machine": machine, "set": set, "engine": engine, "step": step, "check": check,
         "fault": fault, "expect": expect, "count": CountExpectation.keys, "until": until, "repeat": `repeat`, "capture": capture,
-        "captureTable": captureTable, "deploy": deploy,
+        "captureTable": captureTable, "deploy": deploy, "upgrade": upgrade, "provision": provision, "card": card,
     ]
 }

@@ -1,3 +1,4 @@
+import MachineCore
 import Yams
 
 /// Machine settings from `defaults`, a group or a machine. Nil values and missing keys are inherited.
@@ -15,6 +16,14 @@ struct MachineSettings {
     var engineOptions: [String]?
     var insecureRegistries: [String]?
     var registryMirrors: [String]?
+    var engineVersion: EngineSource?
+    var address: String?
+    var disks: [Int]?
+    var cards: [NetworkCard]?
+    var folders: [PathPair]?
+    var packages: [String]?
+    var files: [PathPair]?
+    var scripts: [String]?
 
     init() {}
 
@@ -27,12 +36,36 @@ struct MachineSettings {
         creation = reader.choice("create", TopologyMachine.Creation.self)
         availability = reader.choice("availability", TopologyMachine.Availability.self)
         labels = reader.stringMap("labels") ?? [:]
+        address = reader.parsed("ip") { text in
+            guard IPv4Subnet.isHostAddress(text) else { throw LabError("\"\(text)\" is not an address such as 192.168.99.10") }
+            return text
+        }
+        disks = reader.entries("disks")?.compactMap { reader.findings.size($0, "an entry of \"disks\"", in: 1...16_777_216) }
+        cards = reader.entries("networks")?.compactMap { Self.readCard($0, reader.findings) }
+        folders = reader.parsedEntries("folders", PathPair.init)
+        if let provision = reader.mapping("provision", "\"provision\" of \(reader.what)", keys: LabKeys.provision) {
+            packages = provision.parsedEntries("packages", Customization.packages)?.flatMap(\.self)
+            files = provision.parsedEntries("files", PathPair.init)
+            scripts = provision.strings("run")
+        }
         guard let engine = reader.mapping("engine", "\"engine\" of \(reader.what)", keys: LabKeys.engine) else { return }
         engineLabels = engine.stringMap("labels") ?? [:]
         engineEnv = engine.stringMap("env") ?? [:]
         engineOptions = engine.strings("options")
         insecureRegistries = engine.strings("insecureRegistries")
         registryMirrors = engine.strings("registryMirrors")
+        engineVersion = engine.parsed("version", EngineSource.init)
+    }
+
+    /// Reads a subnet, or a mapping with `subnet`, `mtu` and `ip`.
+    private static func readCard(_ node: Node, _ findings: Findings) -> NetworkCard? {
+        let what = "an entry of \"networks\""
+        guard node.mapping != nil else { return findings.parsed(node, what) { try NetworkCard($0) } }
+        guard let card = MappingReader(node, what: what, keys: LabKeys.card, findings: findings), card.require("subnet") else {
+            return nil
+        }
+        let (mtu, address) = (card.integer("mtu", in: NetworkCard.mtus), card.string("ip"))
+        return card.parsed("subnet") { try NetworkCard(subnet: $0, mtu: mtu, address: address) }
     }
 
     /// Overrides the settings of `machine`. Mappings (labels, environment) are merged key by key; lists replace.
@@ -50,33 +83,19 @@ struct MachineSettings {
         if let engineOptions { machine.request.engine.arbitraryFlags = engineOptions }
         if let insecureRegistries { machine.request.engine.insecureRegistries = insecureRegistries }
         if let registryMirrors { machine.request.engine.registryMirrors = registryMirrors }
+        if let engineVersion { machine.request.customization.engine = engineVersion }
+        if let address { machine.request.address = address }
+        if let disks { machine.request.disksMB = disks }
+        if let cards { machine.request.cards = cards }
+        if let folders { machine.request.folders = folders }
+        if let packages { machine.request.customization.packages = packages }
+        if let files { machine.request.customization.files = files }
+        if let scripts { machine.request.customization.scripts = scripts }
     }
 
     /// Merges values into a list of `key=value`, sorted to be independent of the order in the file.
     private static func merge(_ values: [String: String], into list: inout [String]) {
         list.removeAll { values[String($0.prefix { $0 != "=" })] != nil }
         list = (list + values.map { "\($0.key)=\($0.value)" }).sorted()
-    }
-}
-
-extension MappingReader {
-    /// A size in MB: a plain number, or one with M, MB, MiB, G, GB or GiB.
-    func size(_ key: String, in range: ClosedRange<Int>) -> Int? {
-        guard let node = self[key] else { return nil }
-        let text = node.scalar?.string ?? ""
-        let digits = text.prefix { $0.isASCII && $0.isNumber }
-        let unit = text.dropFirst(digits.count).drop { $0 == " " }
-        let factors: [String: Int] = ["": 1, "m": 1, "mb": 1, "mib": 1, "g": 1024, "gb": 1024, "gib": 1024]
-        guard let number = Int(digits), number <= 1 << 32, let factor = factors[unit.lowercased()] else {
-            findings.error(node, "\"\(key)\" of \(what) must be a size in MB such as 768, or 2G, not \(node.kind)")
-            return nil
-        }
-        guard range.contains(number * factor) else {
-            findings.error(
-                node,
-                "\"\(key)\" of \(what) must be between \(range.lowerBound) and \(range.upperBound) MB, not \(number * factor)")
-            return nil
-        }
-        return number * factor
     }
 }

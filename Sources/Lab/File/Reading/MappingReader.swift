@@ -76,6 +76,22 @@ struct MappingReader {
         return bool
     }
 
+    func size(_ key: String, in range: ClosedRange<Int>) -> Int? {
+        self[key].flatMap { findings.size($0, "\"\(key)\" of \(what)", in: range) }
+    }
+
+    /// Reads a text, and reports the error of its parser.
+    func parsed<Value>(_ key: String, _ parse: (String) throws -> Value) -> Value? {
+        self[key].flatMap { findings.parsed($0, "\"\(key)\" of \(what)", parse) }
+    }
+
+    /// The entries of a list, or a single value.
+    func entries(_ key: String) -> [Node]? { self[key].map { node in node.sequence.map(Array.init) ?? [node] } }
+
+    func parsedEntries<Value>(_ key: String, _ parse: (String) throws -> Value) -> [Value]? {
+        entries(key)?.compactMap { findings.parsed($0, "an entry of \"\(key)\" of \(what)", parse) }
+    }
+
     func duration(_ key: String) -> Duration? { self[key].flatMap { findings.duration($0, "\"\(key)\" of \(what)") } }
 
     func pattern(_ key: String) -> Pattern? { self[key].flatMap { findings.pattern($0, "\"\(key)\" of \(what)") } }

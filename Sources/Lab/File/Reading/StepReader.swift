@@ -1,3 +1,4 @@
+import MachineCore
 import Yams
 
 /// Reads a step of a lab file.
@@ -21,10 +22,10 @@ struct StepReader {
                 findings.error(reader.keyNode(key), "\"\(key)\" of \(reader.what) is only allowed with \"run\"")
             }
             let waitsForServices = reader.raw("expect")?.mapping?["services"] != nil
-            if reader.has("timeout"), !waitsForServices, !["deploy", "rewind", "resume"].contains(where: reader.has) {
+            if reader.has("timeout"), !waitsForServices, !["deploy", "upgrade", "rewind", "resume"].contains(where: reader.has) {
                 findings.error(
                     reader.keyNode("timeout"),
-                    "\"timeout\" of \(reader.what) is only allowed with \"run\", \"deploy\", \"rewind\", \"resume\" and \"services\""
+                    "\"timeout\" of \(reader.what) is only allowed with \"run\", \"deploy\", \"upgrade\", \"rewind\", \"resume\" and \"services\""
                 )
             }
         }
@@ -68,6 +69,7 @@ struct StepReader {
         switch given.first {
         case "run": return readRun(reader)
         case "deploy": return readDeployment(reader)
+        case "upgrade": return readUpgrade(reader).map { .upgrade($0) }
         case "fault": return readFault(reader).map { .fault($0) }
         case "wait": return reader.duration("wait").map { .wait($0) }
         case "checkpoint":
@@ -87,8 +89,8 @@ struct StepReader {
             if reader.has("text") || reader.raw("expect").map(hasProbe) ?? false { return .check }
             findings.error(
                 reader.node,
-                "\(reader.what) does nothing: it needs \"run\", \"deploy\", \"fault\", \"wait\", \"checkpoint\", \"rewind\", \"suspend\", "
-                    + "\"resume\" or an \"expect\" with \"http\" or \"services\"")
+                "\(reader.what) does nothing: it needs \"run\", \"deploy\", \"upgrade\", \"fault\", \"wait\", \"checkpoint\", \"rewind\", "
+                    + "\"suspend\", \"resume\" or an \"expect\" with \"http\" or \"services\"")
             return nil
         }
     }
@@ -111,6 +113,23 @@ struct StepReader {
             return nil
         }
         return .deploy(files, name: settings?.string("name"))
+    }
+
+    /// Reads a version, or a mapping with `to` and further settings.
+    private func readUpgrade(_ reader: MappingReader) -> EngineUpgrade? {
+        guard let node = reader["upgrade"] else { return nil }
+        let all = topology.machines.filter { $0.role != .none || !$0.request.customization.isFileServer }.map(\.name)
+        guard node.mapping != nil else { return reader.parsed("upgrade", EngineSource.init).map { .init(to: $0, machines: all) } }
+        guard let settings = reader.mapping("upgrade", "\"upgrade\" of \(reader.what)", keys: LabKeys.upgrade),
+            settings.require("to"),
+            let engine = settings.parsed("to", EngineSource.init)
+        else { return nil }
+        var upgrade = EngineUpgrade(
+            to: engine, machines: settings["machines"].map { readMachines($0, "machines", reader.what) } ?? all)
+        if upgrade.machines.isEmpty, !findings.hasErrors { findings.error(node, "\(settings.what) names no machine") }
+        upgrade.drains = settings.bool("drain") ?? true
+        upgrade.maxFailures = settings.integer("maxFailures", in: 0...1_000_000)
+        return upgrade
     }
 
     private func readCheckpoint(_ reader: MappingReader, _ key: String) -> String? {
@@ -186,6 +205,7 @@ struct StepReader {
             String(command.split(separator: "\n").first?.trimmingPrefix { $0 == " " } ?? "step \(number)")
         case .fault(let fault): "\(fault.verb.rawValue) \(fault.machines.joined(separator: ", "))"
         case .deploy(let files, _): "deploy \(files.joined(separator: ", "))"
+        case .upgrade(let upgrade): "upgrade to Docker \(upgrade.engine)"
         case .wait(let duration): "wait \(duration.brief)"
         case .checkpoint(let name): "checkpoint \(name)"
         case .rewind(let name): "rewind \(name)"

@@ -9,9 +9,13 @@ check_netem() {
     tc qdisc delete dev lo root
 }
 
-set_queues() { # COMMANDS
-    tc qdisc delete dev eth0 root 2>/dev/null || :
-    [[ -z $1 ]] || tc -batch - <<<"$1"
+set_queues() { # COMMANDS for eth0
+    local card
+    for card in /sys/class/net/eth*; do
+        card=${card##*/}
+        tc qdisc delete dev "$card" root 2>/dev/null || :
+        [[ -z $1 ]] || tc -batch - <<<"${1//eth0/$card}"
+    done
 }
 
 set_rate() { # BYTES per second

@@ -9,6 +9,7 @@ public struct Step: Sendable, Equatable {
         case run(String, on: Place)
         /// Deploys Compose files, whose paths are relative to the lab file, and waits until the services run.
         case deploy([String], name: String?)
+        case upgrade(EngineUpgrade)
         case fault(Fault)
         case wait(Duration)
         /// Saves the state of all machines under a name.
@@ -27,7 +28,7 @@ public struct Step: Sendable, Equatable {
             switch self {
             case .checkpoint, .rewind, .suspend, .resume: "the memory of containers cannot be saved"
             case .fault(let fault): fault.conflictWithContainers
-            case .run, .deploy, .wait, .check, .type: nil
+            case .run, .deploy, .upgrade, .wait, .check, .type: nil
             }
         }
     }

@@ -1,3 +1,4 @@
+import Foundation
 import MachineCore
 
 /// A lab as described by its file, after inheritance and name patterns are resolved.
@@ -8,6 +9,8 @@ public struct Topology: Sendable {
     public var orchestrator: Orchestrator
     /// Creates containers instead of virtual machines.
     public var isLight = false
+    /// Replaces the versions of all engines.
+    public var engine: EngineSource?
     /// True for lessons of other platforms, whose readers are root.
     public var usesRoot = false
     /// The subnet of the machines; nil for the driver's default.
@@ -43,8 +46,25 @@ public struct Topology: Sendable {
     public var managers: [TopologyMachine] { machines.filter { $0.role == .manager } }
     public var workers: [TopologyMachine] { machines.filter { $0.role == .worker } }
 
-    /// True if containers cannot do all steps.
-    public var needsVirtualMachines: Bool { steps.contains { $0.action.conflictWithContainers != nil } }
+    /// True if containers cannot be all machines, or cannot do all steps.
+    public var needsVirtualMachines: Bool {
+        machines.contains { $0.request.conflictWithContainers != nil }
+            || steps.contains { $0.action.conflictWithContainers != nil }
+    }
+
+    /// The reason why the lab cannot be up several times, in instances; nil if it can.
+    public var conflictWithInstances: String? {
+        machines.first { $0.request.address != nil }.map {
+            "machine \"\($0.name)\" has a fixed \"ip\", but each copy of the lab needs a subnet of its own: use ${machine.\($0.name).ip} instead"
+        }
+    }
+
+    /// The reason why the lab is not for a class; nil if it is.
+    public var conflictWithClasses: String? {
+        machines.first { !$0.request.folders.isEmpty }.map {
+            "machine \"\($0.name)\" has \"folders\", through which students could change your files: copy them with \"provision.files\" instead"
+        } ?? conflictWithInstances
+    }
 
     /// True if the lab has exercises for learners.
     public var isLesson: Bool { steps.contains { $0.exercise != nil } }
@@ -72,8 +92,13 @@ public struct Topology: Sendable {
     }
 
     /// The request that creates a machine, including the settings of the whole lab.
-    package func request(for machine: TopologyMachine) -> CreateRequest {
+    ///
+    /// - Parameter folder: the lab file's.
+    package func request(for machine: TopologyMachine, in folder: URL = URL(filePath: "/")) -> CreateRequest {
         var request = machine.request
+        request.customization.engine = engine ?? request.customization.engine
+        request.resolvePaths(in: folder)
+        request.avoidedAddresses = Set(machines.flatMap(\.request.fixedAddresses))
         request.cidr = network
         request.orchestrator = orchestrator
         request.isLight = isLight

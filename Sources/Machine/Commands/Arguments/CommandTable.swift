@@ -27,7 +27,8 @@ enum CommandTable {
             CreateCommand.verb(program: program), DoctorCommand.verb, EnvCommand.verb, ImageCommands.verb, InspectCommand.verb,
             IPCommand.verb, KillCommand.verb, ListCommand.verb, MountCommand.verb, ProvisionCommand.verb,
             RegenerateCertsCommand.verb, RegistryCommands.verb, RestartCommand.verb, ResumeCommand.verb, RemoveCommand.verb,
-            CopyCommand.verb, SetCommand.verb, SSHCommand.verb, StartCommand.verb, StatusCommand.verb, StopCommand.verb,
+            CopyCommand.verb, SetCommand.verb, ShareCommand.verb, SSHCommand.verb, StartCommand.verb, StatusCommand.verb,
+            StopCommand.verb,
             SuspendCommand.verb, UpgradeCommand.verb, URLCommand.verb, VersionCommand.verb,
         ]
     }

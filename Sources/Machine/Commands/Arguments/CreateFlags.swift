@@ -3,7 +3,7 @@ import MachineCore
 
 /// The flags of `create` that do not depend on the driver.
 enum CreateFlags {
-    static let shared: [Flag] = [driver] + engine + swarm + ours
+    static let shared: [Flag] = [driver] + engine + swarm + customization + ours
 
     static let driver = Flag.string(
         "driver, d", default: DriverKind.defaultName, env: "MACHINE_DRIVER", usage: "Driver to create machine with.")
@@ -34,6 +34,20 @@ enum CreateFlags {
         .string("swarm-host", default: "tcp://0.0.0.0:3376", usage: "ip/socket to listen on for Swarm master"),
         .string("swarm-addr", usage: "addr to advertise for Swarm (default: detect and use the machine IP)"),
         .bool("swarm-experimental", usage: "Enable Swarm experimental features"),
+    ]
+
+    static let engineVersionUsage =
+        "Version of Docker: 20.10, 26, 28, its static archive, a folder of its packages, or URL#sha256=DIGEST"
+
+    static let customization: [Flag] = [
+        .string("engine-version", env: "MACHINE_ENGINE_VERSION", usage: engineVersionUsage),
+        .strings("extra-disk", usage: "Size of a further disk, such as 10G. The first one is /dev/sdb"),
+        .strings("extra-network", usage: "A further card, eth1 first: SUBNET[,mtu=N][,ip=ADDRESS]"),
+        .bool("file-server", usage: "Export /srv/nfs to the other machines with NFS"),
+        .strings("provision-file", usage: "File or folder to copy into the machine (HOST:GUEST)"),
+        .strings("provision-package", usage: "Debian package to install"),
+        .strings("provision-script", usage: "Script to run as root, once for all machines with the same provisioning"),
+        .strings("share", usage: "Folder of this computer that the machine can read and write (HOST:GUEST)"),
     ]
 
     static let orchestratorUsage = "Orchestrator of the swarm: swarmd or engine (Docker's Swarm mode)"

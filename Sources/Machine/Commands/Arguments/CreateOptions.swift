@@ -40,7 +40,9 @@ struct CreateOptions: Sendable {
             throw .configuration("--ip requires a single machine name, not \(names.count)")
         }
 
-        var warnings = reader.warnings
+        try request.readCustomization(flags, &reader)
+
+        var warnings = reader.warnings + Self.warnings(flags, &reader, about: request, kind: kind)
         if kind == .none, !Self.isEngineURL(request.url) {
             warnings.append("\(goQuote(request.url.printable)) is not a Docker engine URL such as tcp://192.168.99.100:2376.")
         }
@@ -62,6 +64,31 @@ struct CreateOptions: Sendable {
             named.name = name
             return named
         }
+    }
+
+    /// One line for each flag that has no effect on this kind of machine.
+    private static func warnings(
+        _ flags: ParsedFlags, _ reader: inout DriverFlagReader, about request: CreateRequest, kind: DriverKind
+    ) -> [String] {
+        var reasons: [(flag: String, why: String)] = []
+        if kind == .libvirt {
+            if flags.isSet("engine-install-url") {
+                reasons.append(("engine-install-url", "the machine has an engine, and --engine-version chooses its version"))
+            }
+            for (role, part) in [(DriverFlag.Role.disk, "disk"), (.cpus, "processors")] where request.isContainer {
+                if reader.int(role) != nil { reasons.append((reader.lastFlag, "light machines use this computer's \(part)")) }
+            }
+            if request.isContainer, request.startsCold { reasons.append(("cold", "light machines always boot")) }
+        } else {
+            reasons = ["light", "stand-ins"].filter { flags.source(of: $0) == .commandLine }.map {
+                ($0, "the host exists already")
+            }
+        }
+        if kind == .none {
+            let given = CreateFlags.engine.map(\.name).filter { flags.source(of: $0) == .commandLine }
+            reasons += given.map { ($0, "the driver none only records an address") }
+        }
+        return reasons.map { "--\($0.flag) has no effect: \($0.why)." }
     }
 
     private static func names(_ invocation: CommandInvocation) throws(UsageError) -> [String] {

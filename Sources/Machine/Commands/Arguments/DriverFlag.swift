@@ -14,6 +14,7 @@ struct DriverFlag: Sendable {
         case image
         case sshUser
         case cold
+        case folder, noFolder
         case url
         case genericAddress, genericPort, genericSSHPort, genericSSHKey
         /// Accepted without effect; the text gives the reason.
@@ -91,13 +92,15 @@ struct DriverFlag: Sendable {
         ignored(
             .bool("virtualbox-hostonly-no-dhcp", env: "VIRTUALBOX_HOSTONLY_NO_DHCP", usage: noEffect),
             "every machine has a reserved address"),
-        ignored(.bool("virtualbox-no-share", env: "VIRTUALBOX_NO_SHARE", usage: noEffect), "no folders are shared"),
+        DriverFlag(
+            .bool("virtualbox-no-share", env: "VIRTUALBOX_NO_SHARE", usage: "Ignore --virtualbox-share-folder"), .noFolder),
         ignored(
             .bool("virtualbox-no-vtx-check", env: "VIRTUALBOX_NO_VTX_CHECK", usage: noEffect),
             "emulation replaces missing hardware virtualization"),
-        ignored(
-            .string("virtualbox-share-folder", env: "VIRTUALBOX_SHARE_FOLDER", usage: noEffect),
-            "use the `mount` command to share a folder"),
+        DriverFlag(
+            .string(
+                "virtualbox-share-folder", env: "VIRTUALBOX_SHARE_FOLDER", usage: "Folder of this computer to share (HOST:GUEST)"),
+            .folder),
     ]
 
     static let kvm: [DriverFlag] = [
@@ -178,7 +181,7 @@ struct DriverFlag: Sendable {
     }
 
     private static let noEffect = "Accepted for compatibility, no effect"
-    private static let boot2docker = "machines run the image built by `image build`; see --libvirt-image"
+    private static let boot2docker = "machines run Debian; --engine-version chooses the version of Docker"
     private static let ownDNS = "machines use the DNS server of their libvirt network"
     private static let virtio = "network cards are always virtio"
     private static let ownDisk = "disks are always qcow2 over virtio"

@@ -13,6 +13,10 @@ enum ImageCommands {
                 description: "Arguments are node, containers; default is both.", argumentsUsage: "[node|containers]", run: build),
             TemplateCommand.verb,
             Verb(
+                "engine", usage: "Fetch a version of Docker in advance, and print the path of its archive",
+                description: "Argument is a value of --engine-version. The archive also works on a computer without internet.",
+                argumentsUsage: "version", run: engine),
+            Verb(
                 "unpack", usage: "Unpack the files of a guest image and print their folder",
                 description:
                     "Containers (create --light) use these files. Argument is the digest of an image; default is the current one.",
@@ -43,6 +47,19 @@ enum ImageCommands {
                 built.built
                     ? "Built \(kind) image \(built.digest) in \(seconds) s."
                     : "The \(kind) image \(built.digest) is up to date.")
+        }
+        return 0
+    }
+
+    static func engine(_ session: Session) async throws -> Int32 {
+        guard session.names.count == 1 else {
+            throw UsageError(output: session.invocation.help, message: "Error: Expected one version as an argument")
+        }
+        let source = try EngineSource(argument: session.names[0])
+        if let archive = try await EngineCache(store: session.machines.store).archive(for: source, log: Terminal.error) {
+            Terminal.out(archive.path)
+        } else {
+            Terminal.error("The guest image contains Docker \(source).")
         }
         return 0
     }
@@ -87,10 +104,12 @@ enum ImageCommands {
         let inventory = try await ImageInventory(session)
         let rows = try session.names.map(inventory.find)
         let cache = ImageCache(store: session.machines.store)
-        // A template depends on its image, so templates are removed first.
-        for row in rows.filter(\.isTemplate) + rows.filter({ !$0.isTemplate }) {
+        // Templates depend on layers, and both on their image.
+        for row in rows.filter(\.isTemplate) + rows.filter(\.isLayer) + rows.filter({ !$0.isTemplate && !$0.isLayer }) {
             if row.isTemplate {
                 try await session.machines.removeTemplate(row.digest, log: Terminal.out)
+            } else if row.isLayer {
+                try await session.machines.removeCustomLayer(row.digest)
             } else if row.isSwarmd {
                 try await session.machines.removeOrchestratorDisk(row.digest)
             } else {

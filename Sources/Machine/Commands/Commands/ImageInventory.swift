@@ -1,6 +1,6 @@
 import MachineCore
 
-/// The rows of `image ls`: images, newest first, each followed by its templates, then the swarmd disks.
+/// The rows of `image ls`: images, newest first, each followed by its templates, then the custom layers and the swarmd disks.
 struct ImageInventory: Sendable {
     var rows: [ImageListing]
     /// The reason why templates are missing, in one line; nil if all are listed.
@@ -33,7 +33,12 @@ struct ImageInventory: Sendable {
                     kind: ImageListing.swarmdKind, digest: disk.digest, size: Int64(clamping: disk.size), users: disk.users,
                     created: disk.created)
             }
-            self.init(rows: Self.ordered(images, templates) + disks)
+            let layers = try await session.machines.customLayers().map { layer in
+                ImageListing(
+                    kind: ImageListing.layerKind, digest: layer.digest, size: Int64(clamping: layer.size), users: layer.users,
+                    created: layer.created, image: layer.image)
+            }
+            self.init(rows: Self.ordered(images, templates) + layers + disks)
         } catch let error as CancellationError { throw error } catch {
             self.init(rows: images, templateProblem: "Cannot list templates: \(error)")
         }

@@ -3,9 +3,9 @@ import GoFlags
 import GoTemplate
 import MachineCore
 
-/// A row of `image ls`: an image, a template or a swarmd disk.
+/// A row of `image ls`: an image, a template, a custom layer or a swarmd disk.
 struct ImageListing: Sendable, Equatable {
-    /// `node`, `containers`, `template` or `swarmd`.
+    /// `node`, `containers`, `template`, `layer` or `swarmd`.
     var kind: String
     var digest: String
     /// Bytes on disk.
@@ -30,10 +30,12 @@ struct ImageListing: Sendable, Equatable {
     var swarmd: String?
 
     static let templateKind = "template"
+    static let layerKind = "layer"
     /// A disk that installs swarmd in machines.
     static let swarmdKind = Orchestrator.swarmd.rawValue
 
     var isTemplate: Bool { kind == Self.templateKind }
+    var isLayer: Bool { kind == Self.layerKind }
     var isSwarmd: Bool { kind == Self.swarmdKind }
 
     /// Returns true if the word is a prefix of the digest. The kind may precede it: `node-aa11`.
@@ -77,7 +79,7 @@ struct ImageListing: Sendable, Equatable {
             // The first name, for scripts.
             members["Injected"] = .string(swarmd)
         }
-        if !isTemplate, !isSwarmd { members["Contents"] = .strings(contents) }
+        if !isTemplate, !isLayer, !isSwarmd { members["Contents"] = .strings(contents) }
         return .object(members)
     }
 }

@@ -86,11 +86,12 @@ struct DiskPool: Sendable {
         return BaseImage(disk: paths[0], kernel: paths[1], initrd: paths[2], commandLine: image.commandLine)
     }
 
-    /// Removes a guest image from the pool, with its unused templates.
+    /// Removes a guest image from the pool, with its unused templates and layers.
     ///
     /// - Throws: `MachineError.failed` if a machine's disk is based on it.
     func removeBase(digest: String) throws {
         let prefix = Self.basePrefix(digest)
+        for layer in try customLayers() where layer.image == digest && !layer.isLight { try removeCustomLayer(layer.digest) }
         for layer in try layers(upon: prefix + ".qcow2") {
             // Unused templates are removed with their image.
             guard let template = Self.templateDigest(ofDisk: layer), try layers(upon: layer + ".qcow2").isEmpty else {
@@ -116,6 +117,15 @@ struct DiskPool: Sendable {
         return try volume.path
     }
 
+    /// Creates a machine's further disks, and returns their paths.
+    func createEmptyDisks(of machine: String, sizesMB: [Int]) throws -> [String] {
+        try zip(MachineDisk.all(of: machine, further: sizesMB.count).dropFirst(), sizesMB).map { disk, size in
+            try pool.volume(named: Self.diskName(disk.name))?.delete()
+            let xml = Self.xml(name: Self.diskName(disk.name), bytes: UInt64(size) << 20, format: "qcow2", mode: "0600")
+            return try pool.createVolume(xml: xml).path
+        }
+    }
+
     /// Capacity of a base image's disk, in bytes.
     func capacity(ofBase digest: String) throws -> UInt64 {
         try pool.volume(named: Self.basePrefix(digest) + ".qcow2")?.info.capacity ?? 0
@@ -126,9 +136,10 @@ struct DiskPool: Sendable {
         try pool.volume(named: URL(filePath: path).lastPathComponent)?.info.capacity ?? 0
     }
 
-    /// Removes a machine's disk with all layers and checkpoints, and its console log.
+    /// Removes a machine's disks with all layers and checkpoints, and its console log.
     func removeDisk(of machine: String) throws {
-        for volume in try layers(of: machine) + checkpoints(of: machine).map(\.volume) { try volume.delete() }
+        let further = try pool.volumes().filter { $0.name.hasPrefix("\(machine)+") }
+        for volume in try layers(of: machine) + checkpoints(of: machine).map(\.volume) + further { try volume.delete() }
         try removeConsole(of: machine)
     }
 
@@ -257,7 +268,8 @@ struct DiskPool: Sendable {
 /// A machine's first layer is `NAME.qcow2`. Each checkpoint freezes the current layer and adds `NAME~NUMBER.qcow2` on top; each
 /// rewind adds such a layer to a frozen one. A checkpoint is `NAME~CHECKPOINT.memory`, the memory as libvirt saves it. The file
 /// contains the domain XML, and thereby the path of the layer that belongs to it. If the machine was off, the checkpoint is an empty disk
-/// upon that layer, `NAME~CHECKPOINT.off`. Machine names cannot contain `~`.
+/// upon that layer, `NAME~CHECKPOINT.off`. Machine names cannot contain `~`. Further disks have layers and `.off` disks under their own
+/// names (``MachineDisk``).
 extension DiskPool {
     private static let mark = "~"
     private static let suffix = ".memory"
@@ -269,11 +281,6 @@ extension DiskPool {
         var volume: StorageVolume
         /// True if the machine was off, so that there is no memory.
         var isOff: Bool
-
-        /// The path of the disk layer that belongs to the checkpoint.
-        func layer(_ connection: Connection) throws -> String? {
-            isOff ? try volume.backingPath : DomainXML.diskPath(in: try connection.savedDomainXML(in: volume.path))
-        }
     }
 
     /// The layers of a machine's disk, oldest first.

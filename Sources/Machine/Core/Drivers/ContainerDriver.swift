@@ -49,14 +49,12 @@ struct ContainerDriver: DomainDriver {
     }
 
     /// libvirt lets programs shut down, and other machines would see them close their connections. After a power failure, there is
-    /// only silence. So the network card goes first.
+    /// only silence. So the network cards go first.
     func cutPower(of domain: Domain) throws {
-        let card = """
-            <interface type='network'>
-              <mac address='\(try requireMAC())'/><source network='\(XMLText.escape(networkName))'/>
-            </interface>
-            """
-        try? domain.detachDevice(xml: card, live: true, config: false)
+        let cards = [(networkName, try requireMAC())] + privateNetworks.map { ($0.name, $0.card.mac) }
+        for (network, mac) in cards {
+            try? domain.detachDevice(xml: ContainerXML.interface(network: network, mac: mac), live: true, config: false)
+        }
         try? domain.killInit()
         for _ in 0..<100 {
             guard try domain.isActive else { return }
@@ -74,6 +72,14 @@ struct ContainerDriver: DomainDriver {
         }
         guard let folder else { return }
         try await HostShell(host: host).run("rm -rf -- \"$1\"", [folder.path], doing: "removing \(folder.path)")
+    }
+
+    func saveChanges(as layer: CustomLayer, work: URL) async throws -> UInt64 {
+        let (own, saved) = try await host.perform { [self] in (try folder($0).path, try DiskPool.ensure($0).path(of: layer)) }
+        let script =
+            #"rm -rf -- "$2"; mkdir -m 700 "$2"; mv "$1/root" "$1/docker" "$1/containerd" "$2"; sync -f "$2"; du -sB1 "$2""#
+        let usage = try await HostShell(host: host).run(script, [own, saved], doing: "saving layer \(layer.digest)")
+        return UInt64(usage.prefix { $0.isNumber }) ?? 0
     }
 
     func consoleTail() async -> String? {
@@ -116,7 +122,7 @@ struct ContainerDriver: DomainDriver {
     /// Creates the machine's files and starts it.
     ///
     /// - Parameter work: a private folder for temporary files.
-    func create(_ identity: GuestIdentity, swarmd: SwarmdDisk?, work: URL, log: @escaping Log) async throws {
+    func create(_ identity: GuestIdentity, swarmd: SwarmdDisk?, layer: CustomLayer?, work: URL, log: @escaping Log) async throws {
         let image = try await imageFolder()
         // The first machines may be created at the same time, and only one of them can create the storage pool.
         let lock = try await FileLock.acquire(store.poolLock)
@@ -126,6 +132,11 @@ struct ContainerDriver: DomainDriver {
         }
         lock.release()
         try await host.perform { [self] in try folder($0).create($0, identity, swarmd: swarmd, work: work) }
+        if let layer {
+            let paths = try await host.perform { [self] in [try DiskPool.ensure($0).path(of: layer), try folder($0).path] }
+            try await HostShell(host: host).run(
+                #"cp -a --reflink=auto "$1" "$2/layer""#, paths, doing: "copying layer \(layer.digest)")
+        }
         let domain = try await define(image: image)
         try await start(domain, log: log)
     }
@@ -160,7 +171,7 @@ struct ContainerDriver: DomainDriver {
                 image: image, files: try folder(connection).path,
                 swarmd: try configuration.sharedSwarmd.map { try SharedSwarmd(digest: $0, pool: .ensure(connection)).path },
                 network: networkName, mac: try requireMAC(),
-                store: store.root.path)
+                store: store.root.path, cards: privateNetworks.map { ($0.name, $0.card.mac) })
             return try connection.defineDomain(xml: xml.text)
         }
     }

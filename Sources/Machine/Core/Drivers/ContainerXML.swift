@@ -16,6 +16,8 @@ struct ContainerXML: Sendable {
     var mac: String
     /// Path of the machine's store.
     var store: String
+    /// Further network cards.
+    var cards: [(network: String, mac: String)] = []
 
     /// The variable lets systemd accept hosts with version 1 of cgroups. The engine needs most capabilities, but not those that change
     /// the host's kernel, clock or log.
@@ -57,13 +59,19 @@ struct ContainerXML: Sendable {
               <target dir='/mnt'/>
             </filesystem>
             \(swarmd.map(Self.sharedFolder) ?? "")
-            <interface type='network'>
-              <mac address='\(mac)'/>
-              <source network='\(XMLText.escape(network))'/>
-            </interface>
+            \(([(network, mac)] + cards).map(Self.interface).joined(separator: "\n    "))
             <console type='pty'/>
           </devices>
         </domain>
+        """
+    }
+
+    static func interface(network: String, mac: String) -> String {
+        """
+        <interface type='network'>
+              <mac address='\(mac)'/>
+              <source network='\(XMLText.escape(network))'/>
+            </interface>
         """
     }
 

@@ -16,6 +16,11 @@ protocol DomainDriver: Driver {
 
     /// Removes the machine's files. Missing ones are ignored.
     func removeFiles() async throws
+
+    /// Stores what a machine that is off has changed in the guest image, and returns the bytes on disk.
+    ///
+    /// - Parameter work: a private folder for temporary files.
+    func saveChanges(as layer: CustomLayer, work: URL) async throws -> UInt64
 }
 
 extension DomainDriver {
@@ -23,6 +28,7 @@ extension DomainDriver {
     /// The machine's name in libvirt, also of its disk.
     var domainName: String { configuration.domainName ?? name }
     var networkName: String { configuration.network ?? LabNetwork.baseName }
+    var privateNetworks: [PrivateNetwork] { (configuration.cards ?? []).map { PrivateNetwork(card: $0, store: store) } }
     var resources: SharedResources { SharedResources(host: host, store: store) }
     var managesLogin: Bool { true }
     var consoleCommand: Command? { Command("virsh", ["-c", host.uri, "console", domainName]) }
@@ -58,11 +64,12 @@ extension DomainDriver {
         let lock = try await FileLock.acquire(store.networkLock)
         defer { withExtendedLifetime(lock) {} }
         let freed: String? = try await host.perform { [self] connection in
+            for network in privateNetworks { try network.release(from: name, connection) }
             guard let network = try LabNetwork.find(connection, name: networkName) else { return nil }
             try network.release {
                 // A create that was interrupted may not know the address yet.
                 configuration.ipAddress.isEmpty
-                    ? $0.name == name && networkName == store.libvirtNames.network
+                    ? $0.name == name && store.libvirtNames.owns(network: networkName)
                     : $0.address == configuration.ipAddress && $0.mac == configuration.macAddress
             }
             return try network.removeIfUnused() ? network.gateway : nil
@@ -133,6 +140,16 @@ extension DomainDriver {
             let subnet = configuration.hostOnlyCIDR.flatMap { try? IPv4Subnet($0) }
             try LabNetwork.ensure(connection, name: networkName, cidr: subnet)
                 .restore(names: store.libvirtNames.reservations(name), mac: mac, address: configuration.ipAddress)
+            for network in privateNetworks { try network.ensure(connection) }
+        }
+    }
+
+    /// Gives the further cards of a new machine their addresses.
+    func configureCards() async throws {
+        for (index, card) in (configuration.cards ?? []).enumerated() {
+            let arguments = ["eth\(index + 1)", card.mac, "\(card.address ?? "")/\(card.subnet.prefix)", "\(card.mtu)"]
+            try await shell().check(
+                ShellScript(PackageResources.configure_card_sh).text(with: arguments), doing: "configuring \(arguments[0])")
         }
     }
 

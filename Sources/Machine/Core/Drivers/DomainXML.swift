@@ -29,6 +29,17 @@ struct DomainXML: Sendable {
     var waitsForState = false
     /// Link state of the network card.
     var isConnected = true
+    /// The paths of further disks.
+    var disks: [String] = []
+    var cards: [Card] = []
+
+    /// A further network card.
+    struct Card: Sendable {
+        /// Nil leaves the card unconnected.
+        var network: String?
+        var mac: String
+        var mtu: Int
+    }
 
     /// A file that backs a guest's memory.
     struct MemoryFile: Sendable {
@@ -108,8 +119,8 @@ struct DomainXML: Sendable {
               <driver name='qemu' type='qcow2' discard='unmap'/>
               <source file='\(XMLText.escape(disk))'/>
               <target dev='vda' bus='virtio'/>
-            </disk>\(swarmd.map { "\n    " + $0.device(target: "vdb") } ?? "")
-            \(interface)
+            </disk>\(swarmd.map { "\n    " + $0.device(target: "vdb") } ?? "")\(furtherDisks)
+            \(interface)\(furtherCards)
             <serial type='pty'>
               \(consoleLog.map { "<log file='\(XMLText.escape($0))' append='off'/>" } ?? "")
               <target port='0'/>
@@ -141,17 +152,37 @@ struct DomainXML: Sendable {
 
     private static let translation = "<tcg><tb-cache unit='MiB'>\(translationMiB)</tb-cache></tcg>"
 
+    var interface: String { Self.interface(network: network, mac: mac, "<link state='\(isConnected ? "up" : "down")'/>") }
+
+    private var furtherCards: String {
+        cards.map { "\n    " + Self.interface(network: $0.network, mac: $0.mac, "<mtu size='\($0.mtu)'/>") }.joined()
+    }
+
     /// Machines do not boot from the network, and the card's firmware is in a package that not every host has.
-    var interface: String {
+    private static func interface(network: String?, mac: String, _ setting: String) -> String {
         """
         <interface type='\(network == nil ? "ethernet" : "network")'>
               <mac address='\(mac)'/>
               \(network.map { "<source network='\(XMLText.escape($0))'/>" } ?? "")
               <model type='virtio'/>
               <rom enabled='no'/>
-              <link state='\(isConnected ? "up" : "down")'/>
+              \(setting)
             </interface>
         """
+    }
+
+    private var furtherDisks: String {
+        zip(MachineDisk.all(of: name, further: disks.count).dropFirst(), disks).map { disk, path in
+            """
+
+                <disk type='file' device='disk'>
+                  <driver name='qemu' type='qcow2' discard='unmap'/>
+                  <source file='\(XMLText.escape(path))'/>
+                  <target dev='\(disk.target)' bus='virtio'/>
+                  <serial>\(disk.serial)</serial>
+                </disk>
+            """
+        }.joined()
     }
 
     /// Makes libvirt ask QEMU for all features of the processor at once. Otherwise it asks 400 questions, and QEMU reads them byte by
@@ -211,13 +242,17 @@ extension DomainXML {
         var target: String
     }
 
-    /// The file of a machine's own disk, which is always the first.
-    static func diskPath(in xml: String) -> String? { XMLReader(xml)?.text(at: "/domain/devices/disk[1]/source/@file") }
+    /// The file of one of a machine's own disks.
+    static func diskPath(in xml: String, target: String = "vda") -> String? {
+        XMLReader(xml)?.text(at: "/domain/devices/disk[target/@dev='\(target)']/source/@file")
+    }
 
-    /// Returns the XML with another file for the machine's own disk, and without the backing chain that libvirt recorded for the old
-    /// one.
-    static func replacingDisk(in xml: String, with path: String) -> String {
-        guard let disk = XMLReader(xml)?.elements(at: "/domain/devices/disk[1][source/@file]").first else { return xml }
+    /// Returns the XML with another file for one of the machine's own disks, and without the backing chain that libvirt recorded for the
+    /// old one.
+    static func replacingDisk(in xml: String, target: String = "vda", with path: String) -> String {
+        guard let disk = XMLReader(xml)?.elements(at: "/domain/devices/disk[target/@dev='\(target)'][source/@file]").first else {
+            return xml
+        }
         for source in disk.elements(at: "source") { source.set("file", to: path) }
         for chain in disk.elements(at: "backingStore") { chain.remove() }
         return disk.documentText ?? xml

@@ -47,7 +47,7 @@ struct HostKernel: Sendable, Equatable {
         log("Preparing this computer's kernel: \(changes.joined(separator: ", "))...")
         let script = ShellScript(PackageResources.prepare_kernel_sh).text
         // In libvirt's container, only a new /proc can be written. The result shows what has failed.
-        try? await HostShell(host: host).run(
+        _ = try? await HostShell(host: host).run(
             #"exec unshare --mount-proc sh -c "$@""#, [script, "sh", "\(before.wantedLimit ?? 0)"] + before.missingModules,
             doing: "preparing the kernel")
         let after = current(for: orchestrator, machines: machines)

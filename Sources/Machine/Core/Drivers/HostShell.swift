@@ -17,8 +17,10 @@ struct HostShell: Sendable {
     ///   - script: for `sh`. It ends with the first command that fails.
     ///   - arguments: `$1` and so on, which the shell does not interpret.
     ///   - what: the action, for error messages.
-    /// - Throws: `MachineError.failed` with the script's output if it fails.
-    func run(_ script: String, _ arguments: [String], doing what: String) async throws {
+    /// - Returns: the script's output.
+    /// - Throws: `MachineError.failed` with that output if it fails.
+    @discardableResult
+    func run(_ script: String, _ arguments: [String], doing what: String) async throws -> String {
         let result: (status: Int?, output: String)
         if geteuid() == 0 {
             let direct = try await Command("/bin/sh", ["-c", "\(Self.path)\nset -eu\n\(script)", "sh"] + arguments).run()
@@ -26,7 +28,7 @@ struct HostShell: Sendable {
         } else {
             result = try await runInContainer(script, arguments)
         }
-        guard result.status != 0 else { return }
+        guard result.status != 0 else { return result.output }
         let output = result.output.trimmingCharacters(in: .whitespacesAndNewlines).suffix(2000)
         throw MachineError.failed("\(what) failed: \(output.isEmpty ? "libvirt's container ended early" : output)")
     }

@@ -4,10 +4,20 @@ import Libvirt
 /// Suspension and checkpoints of one machine. `Machines` combines these steps for several machines at one instant. Methods that
 /// are not `async` block.
 extension LibvirtDriver {
-    /// The path of the disk layer that the machine writes to. Comes from its domain; without a domain, it is the newest layer.
-    func currentLayer(_ connection: Connection, _ pool: DiskPool) throws -> String? {
-        if let domain = try domain(connection), let path = DomainXML.diskPath(in: try domain.xml()) { return path }
-        return try pool.layers(of: domainName).last?.path
+    /// The path of the layer that the machine writes to. Comes from its domain; without a domain, it is the newest layer.
+    func currentLayer(of disk: MachineDisk, _ connection: Connection, _ pool: DiskPool) throws -> String? {
+        if let domain = try domain(connection), let path = DomainXML.diskPath(in: try domain.xml(), target: disk.target) {
+            return path
+        }
+        return try pool.layers(of: disk.name).last?.path
+    }
+
+    /// The path of the layer that belongs to a checkpoint.
+    private func frozenLayer(
+        of disk: MachineDisk, in checkpoint: DiskPool.Checkpoint, _ connection: Connection, _ pool: DiskPool
+    ) throws -> String? {
+        if checkpoint.isOff { return try pool.checkpoint(checkpoint.name, of: disk.name)?.volume.backingPath }
+        return DomainXML.diskPath(in: try connection.savedDomainXML(in: checkpoint.volume.path), target: disk.target)
     }
 
     @discardableResult
@@ -39,7 +49,7 @@ extension LibvirtDriver {
         try domain.start(paused: true)
     }
 
-    /// Saves the memory of a machine next to its disk, and adds a new disk layer.
+    /// Saves the memory of a machine next to its disk, and adds a new layer to each disk.
     ///
     /// - Parameter live: copies the memory of a running machine before it pauses.
     func checkpoint(_ checkpoint: String, live: Bool = false, _ connection: Connection) throws {
@@ -49,47 +59,60 @@ extension LibvirtDriver {
             throw MachineError.failed("the storage pool \"\(DiskPool.name)\" is not a folder, which checkpoints require")
         }
         let memory = "\(folder)/\(DiskPool.checkpointName(checkpoint, of: domainName))"
-        let layer = "\(folder)/\(try pool.nextLayerName(of: domainName))"
+        let layers = try disks.map { disk in
+            let layer = XMLText.escape("\(folder)/\(try pool.nextLayerName(of: disk.name))")
+            return
+                "<disk name='\(disk.target)' snapshot='external' type='file'><driver type='qcow2'/><source file='\(layer)'/></disk>"
+        }
         try domain.snapshotExternally(
             xml: """
                 <domainsnapshot>
                   <memory snapshot='external' file='\(XMLText.escape(memory))'/>
-                  <disks><disk name='vda' snapshot='external' type='file'>
-                    <driver type='qcow2'/><source file='\(XMLText.escape(layer))'/>
-                  </disk></disks>
+                  <disks>\(layers.joined())</disks>
                 </domainsnapshot>
                 """, live: live)
         try DiskPool.refresh(pool.pool)
     }
 
-    /// Freezes the disk of a machine that is off, and adds a new layer.
+    /// Freezes the disks of a machine that is off, and adds new layers.
     func checkpointStopped(_ checkpoint: String, _ connection: Connection) throws {
         let pool = try DiskPool.ensure(connection, refreshed: true)
         let domain = try requireDomain(connection)
-        guard let frozen = try currentLayer(connection, pool) else { throw MachineError.failed("\"\(name)\" has no disk") }
-        try pool.createCheckpoint(checkpoint, ofStopped: domainName, upon: frozen)
-        let layer = try pool.createLayer(of: domainName, upon: frozen)
-        _ = try connection.defineDomain(xml: DomainXML.replacingDisk(in: domain.xml(inactive: true), with: layer))
+        var definition = try domain.xml(inactive: true)
+        // The checkpoint exists once the first disk has its part.
+        for disk in disks.reversed() {
+            guard let frozen = try currentLayer(of: disk, connection, pool) else {
+                throw MachineError.failed("\"\(name)\" has no disk")
+            }
+            try pool.createCheckpoint(checkpoint, ofStopped: disk.name, upon: frozen)
+            definition = DomainXML.replacingDisk(
+                in: definition, target: disk.target, with: try pool.createLayer(of: disk.name, upon: frozen))
+        }
+        _ = try connection.defineDomain(xml: definition)
     }
 
     /// Stops the machine if necessary, and restores it from a checkpoint: paused, or off if it was off.
     func rewind(to checkpoint: String, _ connection: Connection) throws {
         let pool = try DiskPool.ensure(connection, refreshed: true)
         let saved = try requireCheckpoint(checkpoint, pool)
-        guard let frozen = try saved.layer(connection) else {
-            throw MachineError.failed("checkpoint \"\(checkpoint)\" of \"\(name)\" contains no disk")
+        let layers = try disks.map { disk in
+            guard let frozen = try frozenLayer(of: disk, in: saved, connection, pool) else {
+                throw MachineError.failed("checkpoint \"\(checkpoint)\" of \"\(name)\" contains no disk")
+            }
+            return (target: disk.target, path: try pool.createLayer(of: disk.name, upon: frozen))
         }
-        let layer = try pool.createLayer(of: domainName, upon: frozen)
+        func withNewLayers(_ xml: String) -> String {
+            layers.reduce(xml) { DomainXML.replacingDisk(in: $0, target: $1.target, with: $1.path) }
+        }
         if let domain = try domain(connection) {
             if try domain.isActive { try domain.destroy() }
             if try domain.hasManagedSave { try domain.removeManagedSave() }
-            // The next boot must use the new layer, too.
-            let definition = try domain.xml(inactive: true)
-            _ = try connection.defineDomain(xml: DomainXML.replacingDisk(in: definition, with: layer))
+            // The next boot must use the new layers, too.
+            _ = try connection.defineDomain(xml: withNewLayers(domain.xml(inactive: true)))
         }
         if !saved.isOff {
             let memory = try saved.volume.path
-            let definition = DomainXML.replacingDisk(in: try connection.savedDomainXML(in: memory), with: layer)
+            let definition = withNewLayers(try connection.savedDomainXML(in: memory))
             try connection.restoreDomainPaused(from: memory, xml: DomainXML.withoutMemoryFile(definition))
         }
         try removeUnusedLayers(connection)
@@ -98,7 +121,7 @@ extension LibvirtDriver {
     /// Removes the machine's part of a checkpoint, if it exists.
     func removeCheckpoint(_ checkpoint: String, _ connection: Connection) throws {
         guard let pool = try DiskPool.find(connection) else { return }
-        try pool.checkpoint(checkpoint, of: domainName)?.volume.delete()
+        for disk in disks { try pool.checkpoint(checkpoint, of: disk.name)?.volume.delete() }
         try removeUnusedLayers(connection)
     }
 
@@ -123,19 +146,13 @@ extension LibvirtDriver {
 
     private func removeUnusedLayers(_ connection: Connection) throws {
         guard let pool = try DiskPool.find(connection) else { return }
-        var needed = Set<String>()
-        if let domain = try domain(connection) {
-            for xml in [try domain.xml(), try domain.xml(inactive: true)] {
-                guard let path = DomainXML.diskPath(in: xml) else { return }
-                needed.insert(path)
+        for disk in disks {
+            var needed = [try currentLayer(of: disk, connection, pool)]
+            if let domain = try domain(connection) {
+                needed.append(DomainXML.diskPath(in: try domain.xml(inactive: true), target: disk.target))
             }
-        } else if let newest = try pool.layers(of: domainName).last {
-            needed.insert(try newest.path)
+            needed += try pool.checkpoints(of: domainName).map { try frozenLayer(of: disk, in: $0, connection, pool) }
+            if !needed.contains(nil) { try pool.removeLayers(of: disk.name, except: Set(needed.compactMap(\.self))) }
         }
-        for checkpoint in try pool.checkpoints(of: domainName) {
-            guard let path = try checkpoint.layer(connection) else { return }
-            needed.insert(path)
-        }
-        try pool.removeLayers(of: domainName, except: needed)
     }
 }

@@ -42,6 +42,12 @@ struct LibvirtDriver: DomainDriver {
 
     func removeFiles() async throws { try await host.perform { [self] in try DiskPool.find($0)?.removeDisk(of: domainName) } }
 
+    func saveChanges(as layer: CustomLayer, work: URL) async throws -> UInt64 {
+        try await host.perform { [self] in
+            try DiskPool.ensure($0, refreshed: true).createLayerDisk(layer.digest, from: domainName, work: work)
+        }
+    }
+
     func shell() async throws -> any GuestShell { AgentShell(domain: try await requireDomain()) }
 
     func resize(memoryMiB: Int?, cpus: Int?) async throws -> DriverConfiguration? {
@@ -54,17 +60,22 @@ struct LibvirtDriver: DomainDriver {
 
     // MARK: - Parts
 
+    var disks: [MachineDisk] { MachineDisk.all(of: domainName, further: configuration.disks?.count ?? 0) }
+
     /// The domain XML that the machine's configuration describes. Blocks.
     func domainXML(_ connection: Connection, base: DiskPool.BaseImage, hardwareAcceleration: Bool) throws -> DomainXML {
         let pool = try DiskPool.ensure(connection)
-        guard let disk = try currentLayer(connection, pool) else {
+        let paths = try disks.map { disk in
+            if let path = try currentLayer(of: disk, connection, pool) { return path }
             throw MachineError.failed(
                 "the disk of \"\(name)\" is missing: remove the machine with \"\(Program.name) rm \(name)\" and create it again")
         }
         return DomainXML(
             name: domainName, uuid: try requireUUID(), memoryMiB: configuration.memory ?? 1024, cpus: configuration.cpu ?? 1,
-            hardwareAcceleration: hardwareAcceleration, base: base, disk: disk, swarmd: try swarmdVolume(pool),
-            network: networkName, mac: try requireMAC(), store: store.root.path, consoleLog: try pool.consoleLog(of: domainName))
+            hardwareAcceleration: hardwareAcceleration, base: base, disk: paths[0], swarmd: try swarmdVolume(pool),
+            network: networkName, mac: try requireMAC(), store: store.root.path, consoleLog: try pool.consoleLog(of: domainName),
+            disks: Array(paths.dropFirst()),
+            cards: privateNetworks.map { .init(network: $0.name, mac: $0.card.mac, mtu: $0.card.mtu) })
     }
 
     /// Redefines the domain from the configuration and the cached result of the acceleration check. Takes effect at the machine's
@@ -102,6 +113,7 @@ extension LibvirtDriver {
             let pool = try DiskPool.ensure(connection)
             let below = try template.map { try pool.templatePath($0) } ?? recipe.base.disk
             _ = try pool.createDisk(machine: domainName, upon: below)
+            _ = try pool.createEmptyDisks(of: domainName, sizesMB: recipe.disksMB)
             let xml = try domainXML(connection, base: recipe.base, hardwareAcceleration: recipe.hardwareAcceleration)
             let domain = try connection.defineDomain(xml: xml.text)
             var isFork = false

@@ -22,15 +22,18 @@ struct SharedResources: Sendable {
 
     /// Returns the recipe for such machines, and copies the disks that it names into the storage pool.
     func recipe(
-        for request: CreateRequest, image: GuestImage, swarmdDisk: SwarmdDisk?, log: @escaping Log
+        for request: CreateRequest, image: GuestImage, swarmdDisk: SwarmdDisk?, layer: CustomLayer? = nil, log: @escaping Log
     ) async throws -> TemplateRecipe {
         let base = try await ensureBase(image, log: log)
         let verdict = try await acceleration.verdict(base: base, log: log)
         var swarmd: SwarmdVolume?
         if let swarmdDisk { swarmd = try await ensureSwarmdVolume(swarmdDisk, log: log) }
-        return try await TemplateRecipe(
+        var recipe = try await TemplateRecipe(
             image: image, base: base, memoryMiB: request.memoryMiB, cpus: request.cpus, hardwareAcceleration: verdict.works,
             swarmd: swarmd, host: host)
+        (recipe.disksMB, recipe.cardMTUs, recipe.layer) = (request.disksMB, request.cards.map(\.mtu), layer?.digest)
+        if let layer { recipe.base.disk = try await host.perform { try DiskPool.ensure($0).path(of: layer) } }
+        return recipe
     }
 
     func ensureBase(_ image: GuestImage, log: @escaping Log) async throws -> DiskPool.BaseImage {
@@ -55,16 +58,38 @@ struct SharedResources: Sendable {
         return try await host.perform { try DiskPool.ensure($0).addSwarmdVolume(swarmdDisk.digest, from: file) }
     }
 
-    func reserveAddress(for request: CreateRequest) async throws -> (LabNetwork.Reservation, IPv4Subnet) {
+    /// Reserves the addresses of all cards of a new machine, and returns its configuration with them.
+    ///
+    /// - Parameter record: saves the configuration as soon as there is something to release.
+    func reserveAddresses(
+        for request: CreateRequest, _ configuration: DriverConfiguration,
+        record: @escaping @Sendable (DriverConfiguration) throws -> Void
+    ) async throws -> (DriverConfiguration, IPv4Subnet) {
         let lock = try await FileLock.acquire(store.networkLock)
         defer { withExtendedLifetime(lock) {} }
-        let names = store.libvirtNames
-        let name = request.network ?? store.network
-        return try await host.perform { connection in
+        let (names, first) = (store.libvirtNames, store.network)
+        return try await host.perform { [store] connection in
+            var configuration = configuration
+            let name =
+                try request.network ?? LabNetwork.name(for: request.cidr, address: request.address, first: first, connection)
+            configuration.network = name
+            try record(configuration)
             let network = try LabNetwork.ensure(connection, name: name, cidr: request.cidr)
             let reservation = try network.reserve(
-                names: names.reservations(request.name), isOwn: name == names.network, address: request.address)
-            return (reservation, network.subnet)
+                names: names.reservations(request.name), isOwn: names.owns(network: name), address: request.address,
+                avoiding: request.avoidedAddresses)
+            (configuration.ipAddress, configuration.macAddress) = (reservation.address, reservation.mac)
+            configuration.hostOnlyCIDR = network.subnet.description
+            try record(configuration)
+            if let problem = NetworkCard.problem(with: request.cards, besides: network.subnet) {
+                throw MachineError.failed(problem)
+            }
+            configuration.cards = try configuration.cards?.map { card in
+                let network = PrivateNetwork(card: card, store: store)
+                try network.ensure(connection)
+                return try network.reserve(for: request.name, like: reservation.address, avoiding: request.avoidedAddresses)
+            }
+            return (configuration, network.subnet)
         }
     }
 }

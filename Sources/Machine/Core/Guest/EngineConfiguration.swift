@@ -12,6 +12,8 @@ struct EngineConfiguration: Sendable {
     var network: IPv4Subnet?
     /// The port of an engine that serves TLS itself.
     var port = 2376
+    /// The `daemon.json` of the machine's ``CustomLayer``.
+    var provisioned: String?
 
     /// The lists for `daemon.json`, which the engine reads again on SIGHUP.
     var lists: DaemonFile.Lists {
@@ -25,7 +27,10 @@ struct EngineConfiguration: Sendable {
     }
 
     /// `daemon.json` for a new machine.
-    func daemonJSON() throws -> String { try DaemonFile(nil).replacing([:], with: lists) }
+    func daemonJSON() throws -> String { try DaemonFile(provisioned).replacing([:], with: lists) }
+
+    /// The file at ``DaemonFile/copyPath``.
+    func listsJSON() throws -> String { try DaemonFile(nil).replacing([:], with: lists) }
 
     /// The arguments for each key of ``lists``.
     private static let listFlags = [

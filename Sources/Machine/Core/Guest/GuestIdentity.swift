@@ -37,7 +37,7 @@ struct GuestIdentity: Sendable {
                 GuestFile("/etc/docker/server.pem", certificate),
                 GuestFile("/etc/docker/server-key.pem", key, mode: 0o600),
                 GuestFile(DaemonFile.path, try engine.daemonJSON()),
-                GuestFile(DaemonFile.copyPath, try engine.daemonJSON()),
+                GuestFile(DaemonFile.copyPath, try engine.listsJSON()),
             ]
             if let nameServer { files.append(GuestFile("/etc/resolv.conf", ProvisioningScript.resolver(nameServer))) }
             return files

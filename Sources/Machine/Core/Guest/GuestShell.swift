@@ -37,5 +37,15 @@ struct SSHShell: GuestShell {
         guard result.succeeded else { throw MachineError.failed("cannot write \(path) in the machine: \(result.errorText)") }
     }
 
+    /// Unpacks a tar archive into a folder, which is created if necessary. The files belong to root.
+    func extract(_ archive: Data, into folder: String, options: [String]) async throws {
+        let script = #"mkdir -p "$0" && exec tar -x --no-same-owner --warning=no-timestamp -C "$0" "$@""#
+        let result = try await client.run(
+            sudo + ShellWord.quote(all: ["sh", "-c", script, folder] + options), input: archive, timeout: .seconds(900))
+        guard result.succeeded else {
+            throw MachineError.failed("cannot write to \(folder) in the machine: \(result.errorText.suffix(1000))")
+        }
+    }
+
     private var sudo: String { client.user == "root" ? "" : "sudo -n " }
 }

@@ -10,6 +10,8 @@ struct Provisioner: Sendable {
     var timeout = CreateRequest.defaultTimeout
     /// True if a failure removes the machine. Errors do not advise to examine it then.
     var removesOnFailure = false
+    /// The settings of a new machine's ``CustomLayer``.
+    var daemonFile: String?
 
     private var options: HostOptions { machine.configuration.options }
     private var configuration: DriverConfiguration { machine.configuration.driver }
@@ -126,7 +128,8 @@ struct Provisioner: Sendable {
         return EngineConfiguration(
             provider: machine.configuration.driverName, options: options.engine,
             mirror: gateway.map { ImageRegistry(store: machine.store, address: $0).url(port: configuration.registryPort) },
-            network: configuration.hostOnlyCIDR.flatMap { try? IPv4Subnet($0) }, port: machine.enginePort)
+            network: configuration.hostOnlyCIDR.flatMap { try? IPv4Subnet($0) }, port: machine.enginePort, provisioned: daemonFile
+        )
     }
 
     /// Starts the lab network's image registry if necessary.
@@ -232,7 +235,7 @@ struct Provisioner: Sendable {
 
     private var listsFile: URL { machine.folder.appending(path: "daemon-lists.json") }
 
-    private var formerLists: DaemonFile.Lists {
+    var formerLists: DaemonFile.Lists {
         (try? JSONDecoder().decode(DaemonFile.Lists.self, from: Data(contentsOf: listsFile))) ?? [:]
     }
 

@@ -36,7 +36,7 @@ struct ProvisioningScript: Sendable {
             Self.put(0o644, "/etc/hostname", hostname + "\n"), Self.call("hostname", [hostname]),
             Self.call("set_hosts_line", [ownLine, Self.hostsLine(hostname, address: address)]),
         ].compactMap(\.self)
-        if settings.hasTLSProxy { lines.append(Self.put(0o644, DaemonFile.copyPath, try engine.daemonJSON())) }
+        if settings.hasTLSProxy { lines.append(Self.put(0o644, DaemonFile.copyPath, try engine.listsJSON())) }
         lines.append("changed=")
         // On other hosts the file belongs to the owner. Without lists of the same name, it stays as it is.
         if settings.hasTLSProxy || settings.daemon != nil { lines.append(Self.put(0o644, DaemonFile.path, daemon)) }

@@ -22,7 +22,7 @@ public struct IPv4Subnet: Sendable, Equatable, CustomStringConvertible {
     /// The addresses that a network has DHCP entries for.
     var preparedAddresses: [UInt32] { (network + 2...min(lastMachine, broadcast - 1)).filter { $0 != host } }
 
-    func overlaps(_ other: IPv4Subnet) -> Bool {
+    public func overlaps(_ other: IPv4Subnet) -> Bool {
         let wider = mask & other.mask
         return network & wider == other.network & wider
     }

@@ -3,7 +3,8 @@ import Libvirt
 
 /// The libvirt network of the machines. Each machine has an address reservation, so its address never changes.
 ///
-/// Each store has one, which is created with the first machine and removed with the last one. All calls block.
+/// Each store has one, and one more for each other subnet that machines ask for. It is created with its first machine and removed with
+/// its last one. All calls block.
 struct LabNetwork: Sendable {
     /// The name without the store's suffix (``LibvirtNames``).
     static let baseName = "swarmlab"
@@ -48,6 +49,12 @@ struct LabNetwork: Sendable {
                 "there is no libvirt network \"\(name)\": \"virsh net-list --all\" lists the existing ones")
         }
         let subnet = try cidr ?? freeSubnet(connection)
+        for other in try connection.networks() where try other.isActive {
+            guard let taken = Self.subnet(inXML: try other.xml()), taken.overlaps(subnet) else { continue }
+            throw MachineError.failed(
+                "the subnet \(subnet.networkText) overlaps \(taken) of the libvirt network \"\(other.name)\": choose another subnet, "
+                    + "or remove the machines of that network")
+        }
         let network = try connection.defineNetwork(xml: xml(name: name, subnet: subnet))
         do {
             try network.start()
@@ -61,6 +68,18 @@ struct LabNetwork: Sendable {
             )
         }
         return LabNetwork(network: network, subnet: subnet)
+    }
+
+    /// Returns the name of a store's network for a subnet or an address.
+    ///
+    /// - Parameter first: the name of the store's first network, which takes whatever no other one has, if it can.
+    static func name(for cidr: IPv4Subnet?, address: String?, first: String, _ connection: Connection) throws -> String {
+        guard cidr != nil || address != nil else { return first }
+        func fits(_ subnet: IPv4Subnet) -> Bool { cidr.map { $0 == subnet } ?? subnet.canHold(address ?? "") }
+        let own = try connection.networks().filter { $0.name == first || $0.name.hasPrefix("\(first)+") }
+        if let found = try own.first(where: { try subnet(inXML: $0.xml()).map(fits) ?? false }) { return found.name }
+        guard let cidr, own.contains(where: { $0.name == first }) else { return first }
+        return "\(first)+\(cidr.description.replacing("/", with: "-"))"
     }
 
     /// The route that keeps libvirt from starting a network with this subnet.
@@ -91,7 +110,7 @@ struct LabNetwork: Sendable {
     }
 
     /// Returns true for the name of a store's own network, and false for another libvirt network.
-    private static func isOwn(_ name: String) -> Bool { name == baseName || name.hasPrefix("\(baseName)@") }
+    private static func isOwn(_ name: String) -> Bool { name.prefix { $0 != "@" && $0 != "+" } == baseName }
 
     static func find(_ connection: Connection, name: String) throws -> LabNetwork? {
         try connection.network(named: name).map(LabNetwork.init)
@@ -129,7 +148,8 @@ struct LabNetwork: Sendable {
     ///   - names: names for the reservation, the preferred one first. Other users of a shared network may have taken some.
     ///   - isOwn: true if only this store uses the network. A reservation with the machine's name is a remainder then, and used again.
     ///   - address: the required address; nil selects the lowest free one.
-    func reserve(names: [String], isOwn: Bool, address: String?) throws -> Reservation {
+    ///   - avoided: addresses that other machines will ask for.
+    func reserve(names: [String], isOwn: Bool, address: String?, avoiding avoided: Set<String> = []) throws -> Reservation {
         let known = try addresses()
         let taken = Self.reservations(of: known)
         if isOwn, let mine = taken.first(where: { $0.name == names.first }) {
@@ -153,7 +173,7 @@ struct LabNetwork: Sendable {
         } else {
             let free = (subnet.firstMachine...subnet.lastMachine).first { number in
                 let text = IPv4Subnet.text(number)
-                return number != subnet.host && !used.contains(text)
+                return number != subnet.host && !used.contains(text) && !avoided.contains(text)
                     && (Self.isOwn(network.name) || !leased.contains(text))
             }
             guard let free else { throw MachineError.failed("all addresses of \(subnet) are taken") }

@@ -18,7 +18,9 @@ public struct ImageRegistry: Sendable {
     private var folder: URL { store.root.appending(path: "registry").appending(path: address) }
     /// JSON, which is YAML. A registry of a former release has the same file among its arguments.
     private var configurationFile: URL { folder.appending(path: "config.yml") }
-    private var pidFile: URL { folder.appending(path: "registry.pid") }
+    private var process: BackgroundProcess {
+        BackgroundProcess(pidFile: folder.appending(path: "registry.pid"), logFile: logFile, mark: configurationFile.path)
+    }
     public var logFile: URL { folder.appending(path: "registry.log") }
     public var url: String { url(port: ImageOrder.publicFirst.port) }
 
@@ -34,13 +36,11 @@ public struct ImageRegistry: Sendable {
         let lock = try await FileLock.acquire(folder.appending(path: "lock"))
         defer { withExtendedLifetime(lock) {} }
         _ = try RegistrySettings.current(store: store)
-        guard let program = Program.companion("machine") ?? Command.path(of: "machine").map({ URL(filePath: $0) }) else {
-            throw MachineError.failed("cannot start the image registry, because the program machine is not beside this one")
-        }
+        let program = try BackgroundProcess.program(for: "the image registry")
         let configuration = try configuration(program: program)
         let former = try? JSONDecoder().decode(RegistryServer.Configuration.self, from: Data(contentsOf: configurationFile))
         if former == configuration, processID != nil, await isComplete(configuration) { return }
-        await endProcess()
+        await process.stop()
         // Several users or stores can have machines in one network.
         if await isOurs(port: ImageOrder.standInsFirst.port) { return }
         try JSONEncoder().encode(configuration).writePrivately(to: configurationFile)
@@ -48,15 +48,13 @@ public struct ImageRegistry: Sendable {
     }
 
     private func start(_ program: URL) async throws {
-        // setsid detaches the registry from this process and its terminal, and keeps the PID.
-        let script = #"cd /; : >"$3"; setsid "$4" registry serve "$1" >"$3" 2>&1 </dev/null & echo $! >"$2""#
-        try await Command("sh", ["-c", script, "sh", configurationFile.path, pidFile.path, logFile.path, program.path]).output()
+        try await process.start(program, ["registry", "serve", configurationFile.path])
         var log: String { (try? String(contentsOf: logFile, encoding: .utf8)) ?? "" }
         let outcome = try await poll(timeout: .seconds(120), every: .milliseconds(20)) {
             log.contains(Self.greeting) ? true : processID == nil && !log.isEmpty ? false : nil
         }
         guard outcome.result != true else { return }
-        await endProcess()
+        await process.stop()
         let reason = log.split(separator: "\n").suffix(5).joined(separator: "\n")
         throw MachineError.failed(
             "the image registry does not start: \(reason.isEmpty ? "\(logFile.path) has no reason" : reason)")
@@ -77,33 +75,18 @@ public struct ImageRegistry: Sendable {
 
     /// Stops the registry if it is running.
     public func stop() async {
-        await endProcess()
+        await process.stop()
         try? FileManager.default.removeItem(at: folder)
     }
 
     /// The registry's PID; nil if it is not running.
-    public var processID: Int32? {
-        guard let text = try? String(contentsOf: pidFile, encoding: .utf8),
-            let pid = Int32(text.trimmingCharacters(in: .whitespacesAndNewlines)),
-            // Another program may have the same PID by now.
-            let words = try? String(contentsOfFile: "/proc/\(pid)/cmdline", encoding: .utf8),
-            words.contains(configurationFile.path)
-        else { return nil }
-        return pid
-    }
+    public var processID: Int32? { process.id }
 
     /// All running registries, ordered by address.
     public static func running(store: MachineStore) -> [ImageRegistry] {
         let folder = store.root.appending(path: "registry")
         let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
         return names.sorted().map { ImageRegistry(store: store, address: $0) }.filter { $0.processID != nil }
-    }
-
-    private func endProcess() async {
-        guard let pid = processID else { return }
-        kill(pid, SIGTERM)
-        let ended = try? await poll(timeout: .seconds(5), every: .milliseconds(20)) { processID == nil ? true : nil }
-        if ended?.result == nil { kill(pid, SIGKILL) }
     }
 
     /// Adds the newest stand-ins to the registry's files, and describes the server for them.

@@ -17,9 +17,11 @@ if [ -d shared ]; then
     mount -t overlay -o lowerdir=shared,upperdir=swarmd.own,workdir=swarmd.work overlay swarmd
 fi
 if [ -e identity ]; then
-    mkdir root work docker containerd
+    [ ! -d layer ] || { mv layer/* . && rmdir layer; }
+    mkdir -p root work docker containerd
     mount -t overlay -o lowerdir=/,upperdir=root,workdir=work overlay /media
     [ ! -d swarmd ] || mount --bind swarmd /media/usr/lib/swarmd
+    hosts=$(grep -Ev '^(127\.0\.[01]\.1|::1)[[:space:]]' /media/etc/hosts || :)
     while read -r mode owner path content; do
         id -- "$owner" >/dev/null 2>&1 || { echo "the guest image has no user \"$owner\": use \"docker\"" >&2; exit 1; }
         folder=/media${path%/*}
@@ -31,6 +33,7 @@ if [ -e identity ]; then
         chown "$owner:" "/media$path"
         chmod "$mode" "/media$path"
     done <identity
+    [ -z "$hosts" ] || echo "$hosts" >>/media/etc/hosts
     umount -R /media
     rm identity
 fi

@@ -131,6 +131,10 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
     var sharedSwarmd: String?
     /// nil for machines that ask the image registry at its former port.
     var imageOrder: ImageOrder?
+    /// The sizes of further disks, as in ``diskSize``.
+    var disks: [Int]?
+    public var cards: [NetworkCard]?
+    var folders: [PathPair]?
 
     public var url: String?
     public var enginePort: Int?
@@ -176,6 +180,9 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
         swarmdDigest = swarmd ?? injected
         try read(.sharedSwarmd, into: &sharedSwarmd)
         try read(.imageOrder, into: &imageOrder)
+        try read(.disks, into: &disks)
+        try read(.cards, into: &cards)
+        try read(.folders, into: &folders)
         try read(.url, into: &url)
         try read(.enginePort, into: &enginePort)
     }
@@ -184,6 +191,7 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
     fileprivate var impossibleNumber: CodingKeys? {
         let sizes = 0...(1 << 40)
         let ports = 0...65_535
+        if let disks, disks.count > CreateRequest.maxDisks { return .disks }
         let numbers: [(CodingKeys, Int?, ClosedRange<Int>)] = [
             (.memory, memory, sizes), (.diskSize, diskSize, sizes), (.cpu, cpu, sizes), (.sshPort, sshPort, ports),
             (.enginePort, enginePort, ports),
@@ -214,6 +222,9 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
         case injected = "Injected"
         case sharedSwarmd = "SharedSwarmd"
         case imageOrder = "ImageOrder"
+        case disks = "ExtraDisks"
+        case cards = "ExtraNetworks"
+        case folders = "SharedFolders"
         case url = "URL"
         case enginePort = "EnginePort"
     }

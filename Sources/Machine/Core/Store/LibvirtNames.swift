@@ -27,6 +27,9 @@ struct LibvirtNames: Sendable, Equatable {
     /// The lab network, in which each machine has only its short name.
     var network: String { LabNetwork.baseName + suffix }
 
+    /// Returns true for the lab network, and for those of the store's other subnets.
+    func owns(network name: String) -> Bool { name == network || name.hasPrefix("\(network)+") }
+
     /// The network for a new machine, which must reach the store's existing ones. The first release put all users' machines on root's
     /// network.
     ///

@@ -80,7 +80,7 @@ struct TemplateBuilder: Sendable {
         try await host.perform { connection in
             if let domain = try connection.domain(named: Self.domainName(digest)) { try domain.destroy() }
             try DiskPool.find(connection)?.removeTemplate(digest)
-            try DiskPool.find(connection)?.removeConsole(of: Self.domainName(digest))
+            try DiskPool.find(connection)?.removeDisk(of: Self.domainName(digest))
         }
     }
 
@@ -130,6 +130,7 @@ struct TemplateBuilder: Sendable {
                 owner: try connection.hypervisorOwner(virtualizationType: type))
             var xml = recipe.domain(name: Self.domainName(digest), uuid: UUID().uuidString.lowercased())
             xml.disk = volumes.disk
+            xml.disks = try pool.createEmptyDisks(of: Self.domainName(digest), sizesMB: recipe.disksMB)
             xml.store = store
             xml.isConnected = false
             xml.consoleLog = try pool.consoleLog(of: Self.domainName(digest))
@@ -168,7 +169,7 @@ struct TemplateBuilder: Sendable {
             stateDigest: hash.finalize().hexadecimal, diskModified: "", memoryModified: nil,
             stateModified: "")
         let connection = try host.connection()
-        try DiskPool.find(connection)?.removeConsole(of: Self.domainName(digest))
+        try DiskPool.find(connection)?.removeDisk(of: Self.domainName(digest))
         return try DiskPool.ensure(connection).completeTemplate(template, state: file)
     }
 }

@@ -16,12 +16,19 @@ struct TemplateRecipe: Sendable {
     var hypervisor: String
     /// False gives each fork a copy of the template's memory.
     var mayShareMemory: Bool
+    /// Digest of the ``CustomLayer`` that is the disk of ``base``.
+    var layer: String?
+    /// The sizes of further disks. The guest reads them when it boots.
+    var disksMB: [Int] = []
+    var cardMTUs: [Int] = []
 
     /// The MAC address in the template. Forks replace it before their network interface comes up.
     static let mac = "52:54:00:00:00:01"
 
     var digest: String {
-        let text = [image.digest, hypervisor, mayShareMemory ? "shared" : "copied", domain(name: "-", uuid: "-").text]
+        let text =
+            [image.digest, hypervisor, mayShareMemory ? "shared" : "copied", domain(name: "-", uuid: "-").text]
+            + [layer].compactMap(\.self) + disksMB.map(String.init)
         let hash = SHA256.hash(data: Data(text.joined(separator: "\0").utf8))
         return hash.prefix(6).hexadecimal
     }
@@ -29,7 +36,8 @@ struct TemplateRecipe: Sendable {
     func domain(name: String, uuid: String) -> DomainXML {
         DomainXML(
             name: name, uuid: uuid, memoryMiB: memoryMiB, cpus: cpus, hardwareAcceleration: hardwareAcceleration, base: base,
-            disk: "-", swarmd: swarmd, network: nil, mac: Self.mac, store: "-")
+            disk: "-", swarmd: swarmd, network: nil, mac: Self.mac, store: "-", disks: disksMB.map { _ in "-" },
+            cards: cardMTUs.enumerated().map { .init(mac: "52:54:01:00:00:0\($0.offset + 1)", mtu: $0.element) })
     }
 
     /// Identifies QEMU on the connection's host. Blocks.

@@ -33,10 +33,15 @@ extension EngineClient {
 
     /// Throws the error that a progress line contains, if any. The engine has sent status 200 by then.
     private static func check(_ line: ByteBuffer) throws {
-        struct Progress: Decodable { var error: String? }
+        // Engines since version 28 call `error` deprecated.
+        struct Progress: Decodable {
+            struct Detail: Decodable { var message: String? }
+            var error: String?
+            var errorDetail: Detail?
+        }
         // Avoid decoding the many lines that only report progress.
-        guard line.readableBytesView.firstRange(of: "\"error\"".utf8) != nil else { return }
+        guard line.readableBytesView.firstRange(of: "\"error".utf8) != nil else { return }
         let progress = try? JSONDecoder().decode(Progress.self, from: Data(line.readableBytesView))
-        if let error = progress?.error { throw APIError(500, error) }
+        if let error = progress?.errorDetail?.message ?? progress?.error { throw APIError(500, error) }
     }
 }

@@ -1,0 +1,46 @@
+import Foundation
+import GoFlags
+import GoTemplate
+import MachineCore
+
+extension CreateRequest {
+    /// Reads the flags that make a machine like a server: software, disks, networks and folders.
+    mutating func readCustomization(_ flags: ParsedFlags, _ reader: inout DriverFlagReader) throws(UsageError) {
+        do {
+            // The variable is for machines that this program creates.
+            let isOwn = try DriverKind(name: driverName) == .libvirt || flags.source(of: "engine-version") == .commandLine
+            if isOwn, !flags.string("engine-version").isEmpty {
+                customization.engine = try EngineSource(flags.string("engine-version"))
+            }
+            customization.packages = try flags.strings("provision-package").flatMap(Customization.packages)
+            customization.files = try flags.strings("provision-file").map(PathPair.init)
+            customization.scripts = try flags.strings("provision-script").map(Self.script)
+            customization.isFileServer = flags.bool("file-server")
+            disksMB = try flags.strings("extra-disk").map(Self.diskSize)
+            cards = try flags.strings("extra-network").map(NetworkCard.init)
+            let former = reader.bool(.noFolder) ? nil : reader.given(.folder)
+            folders = try (flags.strings("share") + [former].compactMap(\.self)).map(PathPair.init)
+        } catch {
+            throw .configuration("\(error)")
+        }
+        if !folders.isEmpty, ProcessInfo.processInfo.environment["MACHINE_NO_SHARE"] == "1" {
+            throw .configuration(
+                "MACHINE_NO_SHARE forbids shared folders, as in a class: copy the files with --provision-file instead")
+        }
+        resolvePaths(in: URL(filePath: FileManager.default.currentDirectoryPath))
+    }
+
+    private static func script(at path: String) throws -> String {
+        guard let text = try? String(contentsOfFile: path, encoding: .utf8) else {
+            throw MachineError.failed("--provision-script needs the path of a text file in UTF-8, and \(goQuote(path)) is none")
+        }
+        return String(text.trimmingPrefix("\u{feff}"))
+    }
+
+    private static func diskSize(_ text: String) throws -> Int {
+        guard let size = Int(megabytes: text), (1...ResourceLimits.diskMB.upperBound).contains(size) else {
+            throw MachineError.failed("--extra-disk needs a size between 1M and 16T, such as 10G, not \(goQuote(text))")
+        }
+        return size
+    }
+}

@@ -1,0 +1,113 @@
+import Foundation
+import Processes
+
+/// Installs software in a running machine, through SSH.
+struct Customizer: Sendable {
+    let machine: Machine
+    let log: Log
+
+    /// An emulated machine needs minutes for a large package.
+    private static let timeout = Duration.seconds(3600)
+
+    private var shell: SSHShell { SSHShell(client: machine.ssh) }
+
+    /// Changes to another engine, and returns its version.
+    ///
+    /// - Parameters:
+    ///   - archive: of ``EngineCache``; nil for the engine of the guest image.
+    ///   - isNew: true deletes the images and containers of the former engine.
+    /// - Throws: `MachineError.failed` with the engine's reason if it does not start. The former one runs then.
+    @discardableResult
+    func installEngine(_ archive: URL?, isNew: Bool = false) async throws -> String {
+        // A new name leaves the folder of the running engine alone.
+        let name = archive == nil ? "debian" : UUID().uuidString.lowercased()
+        if let archive {
+            try await shell.extract(
+                try Data(contentsOf: archive, options: .mappedIfSafe), into: "/usr/local/lib/docker-engine/\(name)",
+                options: ["--strip-components=1"])
+        }
+        let script = ShellScript(PackageResources.switch_engine_sh).text(with: [name] + (isNew ? ["new"] : []))
+        let version = try await shell.check(
+            script, doing: "starting the new engine of \"\(machine.name)\"", timeout: Self.timeout)
+        return String(version.trimmingCharacters(in: .whitespacesAndNewlines).prefix(80)).printable
+    }
+
+    /// Copies the files, installs the packages, and runs the scripts. Files come first, because they may configure apt.
+    func provision(_ customization: Customization) async throws {
+        for pair in customization.files {
+            log("Copying \(pair.host) to \(pair.guest)...")
+            try await copy(pair)
+        }
+        if !customization.packages.isEmpty {
+            log("Installing \(customization.packages.joined(separator: ", "))...")
+            try await run(
+                ShellScript(PackageResources.install_packages_sh).text, customization.packages, doing: "installing the packages")
+        }
+        if customization.isFileServer {
+            log("Installing the file server...")
+            try await run(ShellScript(PackageResources.serve_files_sh).text, doing: "installing the file server")
+        }
+        for script in customization.scripts {
+            let title = script.split(whereSeparator: \.isNewline).first { !$0.hasPrefix("#") }?.prefix(60) ?? ""
+            log("Running \(String(title).printable)...")
+            try await run(script.replacing("\r\n", with: "\n"), doing: "the provisioning script \"\(String(title).printable)\"")
+        }
+    }
+
+    /// Removes the machine's identity, and starts its shutdown.
+    ///
+    /// - Returns: the settings in `daemon.json` that are not the machine's own.
+    func seal() async throws -> String {
+        let provisioner = Provisioner(machine: machine, log: log)
+        let settings = try DaemonFile(await provisioner.readSettings().daemon).replacing(provisioner.formerLists, with: [:])
+        let key = try String(contentsOf: machine.folder.appending(path: "id_rsa.pub"), encoding: .utf8)
+        let arguments = [
+            machine.configuration.driver.sshUser, key.trimmingCharacters(in: .whitespacesAndNewlines),
+            machine.configuration.driver.ipAddress, Data(settings.utf8).base64EncodedString(),
+        ]
+        try await shell.check(
+            ShellScript(PackageResources.seal_layer_sh).text(with: arguments), doing: "provisioning", timeout: Self.timeout)
+        return settings
+    }
+
+    private func copy(_ pair: PathPair) async throws {
+        guard (try? URL(filePath: pair.host).resourceValues(forKeys: [.isDirectoryKey]))?.isDirectory != true else {
+            let packed = try await Command("tar", ["-c", "-C", pair.host, "."]).run()
+            guard packed.succeeded else { throw MachineError.failed("cannot read \(pair.host): \(packed.errorText)") }
+            return try await shell.extract(packed.standardOutput, into: pair.guest, options: ["--no-overwrite-dir"])
+        }
+        let (staged, name) = ("/var/tmp/provisioned", URL(filePath: pair.host).lastPathComponent)
+        let mode = try FileManager.default.attributesOfItem(atPath: pair.host)[.posixPermissions] as? Int ?? 0o644
+        try await shell.write(try Data(contentsOf: URL(filePath: pair.host)), to: staged)
+        // As with cp, a file goes into a folder that exists.
+        let script = #"[ ! -d "$3" ] || set -- "$1" "$2" "$3/$4"; install -D -m "$1" "$2" "$3" && rm "$2""#
+        try await run(script, [String(mode & 0o755, radix: 8), staged, pair.guest, name], doing: "copying \(pair.host)")
+    }
+
+    private func run(_ script: String, _ arguments: [String] = [], doing what: String) async throws {
+        let call = ShellScript(PackageResources.run_provisioning_sh)
+            .text(with: [Data(script.utf8).base64EncodedString()] + arguments)
+        try await shell.check(call, doing: what, timeout: Self.timeout)
+    }
+}
+
+extension Machine {
+    /// Changes the engine of a running machine. Its images, containers and swarm remain.
+    ///
+    /// - Returns: the version of the new engine.
+    /// - Throws: `MachineError.failed` if that engine cannot be had or does not start. The former one runs then.
+    @discardableResult
+    public func changeEngine(to source: EngineSource, log: @escaping Log) async throws -> String {
+        guard driver.managesLogin else {
+            throw MachineError.failed(
+                "\"\(name)\" is an existing host, whose engine comes from its own packages: install the version there")
+        }
+        try await requireRunning()
+        let archive = try await EngineCache(store: store).archive(for: source, log: log)
+        log("Installing Docker \(source)...")
+        let version = try await Customizer(machine: self, log: log).installEngine(archive)
+        try await Provisioner(machine: self, log: log).waitForEngine()
+        log("\"\(name)\" runs Docker \(version).")
+        return version
+    }
+}

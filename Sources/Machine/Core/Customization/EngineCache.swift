@@ -1,0 +1,76 @@
+import Crypto
+import DockerAPI
+import Foundation
+import Processes
+
+/// The engines that were downloaded or unpacked, in `cache/engines/`. Each is an archive in the form of Docker's static ones.
+public struct EngineCache: Sendable {
+    private let folder: URL
+
+    public init(store: MachineStore) { folder = store.cache.appending(path: "engines") }
+
+    /// Returns the archive of an engine; nil for that of the guest image. Concurrent processes fetch it only once.
+    ///
+    /// - Throws: `MachineError.failed` if the source cannot be had, or has no engine for this processor.
+    public func archive(for source: EngineSource, log: Log) async throws -> URL? {
+        let (name, arguments): (String, [String])
+        switch source.origin {
+        case .image: return nil
+        case .debian(let suite, let series): (name, arguments) = (series, ["debian", suite, series])
+        case .file(let path): (name, arguments) = (try Self.fingerprint(of: path), ["file", path])
+        case .download(let url, let sha256): (name, arguments) = (String(sha256.prefix(24)), ["download", url, sha256])
+        }
+        let archive = folder.appending(path: "docker-\(name).tar")
+        if FileManager.default.fileExists(atPath: archive.path) { return archive }
+        let lock = try await FileLock.acquire(folder.appending(path: ".lock"))
+        defer { withExtendedLifetime(lock) {} }
+        if FileManager.default.fileExists(atPath: archive.path) { return archive }
+
+        log("\(source.path == nil ? "Downloading" : "Unpacking") Docker \(source), once...")
+        let work = folder.appending(path: ".fetching")
+        try? FileManager.default.removeItem(at: work)
+        try MachineStore.makeFolder(work)
+        defer { try? FileManager.default.removeItem(at: work) }
+        var fetch = Command("bash", ["-c", ShellScript(PackageResources.fetch_engine_sh).text, "bash"] + arguments)
+        fetch.directory = work
+        let result = try await fetch.run()
+        guard result.succeeded else {
+            let reason = result.errorText.trimmingCharacters(in: .whitespacesAndNewlines).suffix(1000)
+            throw MachineError.failed("cannot get Docker \(source): \(reason)")
+        }
+        try Self.checkPrograms(in: work.appending(path: "docker"), of: source)
+        let packed = work.appending(path: "engine.tar")
+        try await Command("tar", ["-cf", packed.path, "--owner=0", "--group=0", "-C", work.path, "docker"]).output()
+        try FileHandle(forUpdating: packed).synchronize()
+        try FileManager.default.moveItem(at: packed, to: archive)
+        return archive
+    }
+
+    private static func checkPrograms(in folder: URL, of source: EngineSource) throws {
+        let names = try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted()
+        guard names.contains("dockerd") else {
+            throw MachineError.failed(
+                "\(source) contains no dockerd: give Docker's static archive, or a folder with its packages docker-ce, docker-ce-cli "
+                    + "and containerd.io")
+        }
+        for name in names where ProgramFile(try Data(contentsOf: folder.appending(path: name), options: .mappedIfSafe)) == nil {
+            let architecture = Architecture.host.rawValue
+            throw MachineError.failed(
+                "\(name) in \(source) is not a program for Linux on \(architecture): download Docker for \(architecture)")
+        }
+    }
+
+    /// Changes whenever a file, or a file in a folder, does. Reading the content would take longer than creating a machine.
+    private static func fingerprint(of path: String) throws -> String {
+        guard FileManager.default.fileExists(atPath: path) else {
+            throw MachineError.failed("there is no engine at \(path): give a version such as 28, or the path of Docker's archive")
+        }
+        let files = [path] + ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).sorted().map { "\(path)/\($0)" }
+        let lines = files.map { file in
+            var status = stat()
+            stat(file, &status)
+            return "\(file) \(status.st_size) \(status.st_ctim.tv_sec).\(status.st_ctim.tv_nsec)"
+        }
+        return SHA256.hash(data: Data(lines.joined(separator: "\n").utf8)).prefix(12).hexadecimal
+    }
+}

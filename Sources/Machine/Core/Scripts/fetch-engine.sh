@@ -1,0 +1,57 @@
+# shellcheck shell=bash
+# fetch-engine debian SUITE SERIES | file PATH | download URL SHA256: puts the programs of an engine into the new folder `docker`.
+set -euo pipefail
+shopt -s nullglob
+fail() { echo "$*" >&2; exit 1; }
+
+unpack() { # FILE
+    if [[ $(head -c 7 "$1" | tr -d '\0') == '!<arch>' ]]; then
+        command -v dpkg-deb >/dev/null || fail "dpkg-deb is not installed: install dpkg, or use Docker's static archive"
+        dpkg-deb --extract "$1" "$(mktemp -d -p files)"
+    else
+        tar -xf "$1" --force-local --no-same-owner -C files 2>/dev/null || fail "it is neither a complete tar archive nor a Debian package"
+    fi
+}
+
+# apt checks Debian's signatures. It uses no list or source of this computer, and needs no root. The version is fixed, so a snapshot
+# whose list has expired is as good as a current mirror.
+debian() { # SUITE SERIES
+    local keyring=/usr/share/keyrings/debian-archive-keyring.gpg mirror=${MIRROR:-http://deb.debian.org/debian} package packages=(docker.io)
+    if ! command -v apt-get >/dev/null || [[ ! -r $keyring ]]; then
+        fail "Debian's packages need apt and debian-archive-keyring: install them, or give the path of Docker's static archive"
+    fi
+    mkdir -p lists/partial none
+    echo "deb [signed-by=$keyring] $mirror $1 main" >sources.list
+    { apt-config dump | grep -i '^Acquire::https\?::' || :; } >apt.conf
+    cat >>apt.conf <<END
+Dir::Etc { Main "$PWD/none/main"; Parts "$PWD/none"; SourceList "$PWD/sources.list"; SourceParts "$PWD/none"; PreferencesParts "$PWD/none"; };
+Dir::State { Lists "$PWD/lists"; Status "/dev/null"; };
+Dir::Cache "$PWD";
+APT::Sandbox::User "$(id -un)";
+Acquire::Languages "none";
+Acquire::Check-Valid-Until "false";
+END
+    export APT_CONFIG=$PWD/apt.conf
+    apt-get -qq --error-on=any update 2>errors || fail "$mirror does not give Debian $1 (MIRROR selects another mirror): $(tail -n 3 errors)"
+    # Before version 23, docker.io contains the client.
+    [[ $2 == 20.* ]] || packages+=(docker-cli)
+    apt-get -qq download "${packages[@]}"
+    package=$(echo docker.io_*.deb)
+    [[ $package == docker.io_"$2".* ]] || fail "Debian $1 now has $package: give the path of Docker's static archive for $2"
+    for package in *.deb; do unpack "$package"; done
+}
+
+mkdir files docker
+case $1 in
+debian) debian "$2" "$3" ;;
+download)
+    curl --fail --silent --show-error --location --connect-timeout 20 --speed-limit 1 --speed-time 60 --max-filesize 1G --output download "$2"
+    read -r found _ < <(sha256sum download)
+    [[ $found == "$3" ]] || fail "the download has the digest $found, not $3"
+    unpack download
+    ;;
+file) if [[ -d $2 ]]; then for package in "$2"/*.deb; do unpack "$package"; done; else unpack "$2"; fi ;;
+esac
+for name in dockerd docker docker-proxy docker-init containerd containerd-shim-runc-v2 ctr runc; do
+    find files -type f -name $name \( -path '*bin/*' -o -path '*/libexec/*' -o ! -path '*/*/*/*' \) -exec install -m 755 {} docker/ \; -quit
+done

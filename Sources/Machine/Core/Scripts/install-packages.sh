@@ -1,0 +1,5 @@
+# shellcheck shell=bash
+# install-packages PACKAGE...: installs Debian's packages. Provisioned files win over those of packages.
+apt-get -q --error-on=any update
+apt-get -q -y -o Dpkg::Options::=--force-confold -o Dpkg::Use-Pty=0 install "$@"
+apt-get clean

@@ -1,0 +1,25 @@
+# shellcheck shell=sh
+# seal-layer USER KEY ADDRESS BASE64: takes a provisioned machine's identity away, writes its daemon.json, and shuts it down.
+set -eu
+if [ "$(docker info --format '{{.Swarm.LocalNodeState}}')" != inactive ]; then
+    echo 'it has formed a swarm, but all machines would be the same node: do that in a step, or give the machines roles' >&2
+    exit 1
+fi
+systemctl stop swarmd.service 2>/dev/null || :
+SYSTEMCTL_SKIP_SYSV=1 systemctl disable -q --now docker.service docker.socket docker-tls.socket
+systemctl stop containerd.service
+cd /etc
+printf %s "$4" | base64 -d >docker/daemon.json
+rm -rf docker/ca.pem docker/server.pem docker/server-key.pem docker/machine.json ssh/ssh_host_* /var/lib/swarmd /var/lib/docker/engine-id \
+    systemd/system/docker.service.d/10-machine.conf systemd/network/05-eth0.network
+# sshd reads both files, and each machine writes the first one.
+keys=/home/$1/.ssh/authorized_keys
+sed -i "\\|$2|d" "$keys"
+mv "$keys" "${keys}2"
+awk -v address="$3" '$1 == address { $0 = "127.0.1.1 node" } 1' hosts >hosts.new
+mv hosts.new hosts
+echo node >hostname
+echo 'nameserver 127.0.0.1' >resolv.conf
+: >machine-id
+systemd-detect-virt -q --container || fstrim /
+systemd-run -q --on-active=0.5 --timer-property=AccuracySec=0.1 /usr/bin/systemctl poweroff

@@ -1,0 +1,86 @@
+"""Versions of the Docker Engine."""
+
+from pathlib import Path
+
+import pytest
+from commands import on, sh
+
+VERSION = "docker version --format '{{.Client.Version}} {{.Server.Version}}' | sed 's/+[a-z0-9]*//g'"
+
+
+def pack(name: str, change: str = ":") -> None:
+    """Packs Debian's engine in the form of Docker's static archives."""
+    sh(f"mkdir files && tar -xf $(machine image engine 28) -C files && cd files/docker && {change}")
+    sh(f"tar -c -C files docker | gzip -1 >{name} && rm -r files")
+
+
+def test_an_upgrade_keeps_the_swarm_and_a_broken_engine_is_taken_back(server: int) -> None:
+    sh("machine create --engine-version 20.10 n1")
+    assert on("n1", VERSION) == "20.10.24 20.10.24"
+    on("n1", "docker swarm init && docker service create --quiet --name web --publish 80:80 whoami")
+
+    pack("docker.tgz")
+    digest = sh("sha256sum docker.tgz").split()[0]
+    url = f"http://127.0.0.1:{server}/docker.tgz"
+    assert f"has the digest {digest}" in sh(f"machine upgrade --engine-version '{url}#sha256={'0' * 64}' n1", fails=True)
+    assert "runs Docker 28.5.2" in sh(f"machine upgrade --engine-version '{url}#sha256={digest}' n1")
+
+    pack("broken.tgz", "cp /usr/bin/true dockerd")
+    assert "Docker 28.5.2+dfsg4 runs again" in sh("machine upgrade --engine-version broken.tgz n1", fails=True)
+    sh("machine restart n1")
+    assert on("n1", VERSION) == "28.5.2 28.5.2"
+    assert "Hostname" in sh("curl -sS --retry 90 --retry-delay 1 --retry-all-errors --max-time 2 $(machine ip n1)")
+
+    sh("machine upgrade --engine-version 26 n1")
+    assert on("n1", VERSION) == "26.1.5 26.1.5"
+    assert on("n1", "ls /usr/local/lib/docker-engine").split() == ["current", "debian"]
+
+
+@pytest.mark.parametrize(
+    ("prepare", "source", "message"),
+    [
+        (":", "29", "download its archive from https://download.docker.com/"),
+        (":", "missing.tgz", "missing.tgz does not exist"),
+        ("echo '<html>' >page.tgz", "page.tgz", "neither a complete tar archive nor a Debian package"),
+        ("mkdir docker; cp /usr/bin/true docker/docker; tar -czf client.tgz docker", "client.tgz", "contains no dockerd"),
+        # The bytes 18 and 19 of a program name its processor.
+        (
+            "mkdir docker; cp /usr/bin/true docker/dockerd; printf '\\363' | dd of=docker/dockerd bs=1 seek=18 conv=notrunc;"
+            "tar -czf riscv.tgz docker",
+            "riscv.tgz",
+            "dockerd in riscv.tgz is not a program for Linux on",
+        ),
+    ],
+)
+def test_a_wrong_engine_is_named(prepare: str, source: str, message: str) -> None:
+    sh(prepare)
+    assert message in sh(f"machine create --engine-version {source} n1", fails=True)
+
+
+def test_a_lab_runs_once_for_each_version() -> None:
+    Path("compose.yaml").write_text("services: {web: {image: whoami, networks: {default: {driver_opts: {a: b}}}}}\n")
+    Path("lab.yaml").write_text("""
+name: matrix
+managers: 1
+steps:
+  - deploy: {files: compose.yaml, name: shop}
+  - {on: manager-1, run: docker service inspect shop_web, expect: {stdout: {contains: DriverOpts}}}
+""")
+    output = sh("lab run lab.yaml --engine-version 26,28 --junit report.xml", fails=True)
+    assert 'a swarm ignores "networks.driver_opts" before Docker 27' in output
+    assert [line.split(":")[0] for line in output.splitlines()[-2:]] == [
+        'Lab "matrix" FAILED with Docker 26',
+        'Lab "matrix" passed with Docker 28',
+    ]
+    assert Path("report.xml").read_text().count('<testsuite name="matrix (Docker 2') == 2
+
+
+def test_an_upgrade_fails_if_too_many_requests_do() -> None:
+    Path("lab.yaml").write_text("""
+name: alone
+managers: 1
+steps:
+  - {on: manager-1, run: docker service create --quiet --publish 8080:80 whoami}
+  - upgrade: {to: 28, maxFailures: 0}
+""")
+    assert "at most 0 failed requests" in sh("lab run lab.yaml", fails=True)

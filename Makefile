@@ -17,7 +17,7 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 # Test environments need root. Everything is built as the user.
 AS_ROOT = scripts/as-root
 
-.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-servers test-servers-long test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
+.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-servers test-servers-long test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-servers bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
@@ -256,6 +256,9 @@ test-lab-faults: test-build ## run the lab about faults on light machines
 
 bench-machine: sudo setup-tests images ## measure machines and checkpoints
 	$(AS_ROOT) scripts/bench/machine
+
+bench-servers: sudo setup-tests images ## measure machines with other engines, provisioning, disks, networks and folders
+	$(AS_ROOT) scripts/bench/servers
 
 bench-lab: sudo setup-tests images ## compare a lab with Docker's Swarm mode, by step and program
 	$(AS_ROOT) scripts/bench/lab

@@ -292,7 +292,7 @@ let package = Package(
             name: "MachineCoreTests",
             dependencies: [
                 "TestRequirements", "MachineCore", "Processes", "SeededRandom", "IPAddresses", "Libvirt",
-                .product(name: "Crypto", package: "swift-crypto"),
+                .product(name: "Crypto", package: "swift-crypto"), .product(name: "NIOCore", package: "swift-nio"),
             ],
             path: "Tests/Machine/Core", exclude: ["Recorded"],
             swiftSettings: settings),

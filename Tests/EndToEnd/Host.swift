@@ -25,7 +25,10 @@ struct Host: Sendable, Equatable {
         var command = Command("on", [name, "sh", "-c", line])
         command.input = input.map { Data($0.utf8) }
         command.timeout = .seconds(60)
-        return try await command.run()
+        var result = try await command.run()
+        // The client of Docker 28 adds this line to some errors.
+        result.standardError = Data(result.errorText.replacing(#/\nexit status 1\n$/#, with: "\n").utf8)
+        return result
     }
 
     /// Runs a shell command on this host and returns its output without the final newline.

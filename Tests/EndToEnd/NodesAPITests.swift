@@ -10,6 +10,7 @@ struct NodesAPITests {
         let node = cluster[1]
         let outdated = "rpc error: code = Unknown desc = update out of sequence"
         let spec = #"{"Role":"manager","Availability":"active"}"#
+        let newest = try await node.sh("docker version --format '{{.Server.APIVersion}}'")
         func notANumber(_ text: String) -> String { #"'\#(text)': strconv.ParseUint: parsing "\#(text)": invalid syntax"# }
         for (method, path, body, status, text) in [
             ("POST", "/swarm/init", "{", 400, "invalid JSON: "),
@@ -22,7 +23,7 @@ struct NodesAPITests {
             ("POST", "/v1.45/nodes/nope/update?version=1", spec, 404, "node nope not found"),
             ("GET", "/nodes/nope", nil, 404, "node nope not found"),
             ("DELETE", "/nodes/nope", nil, 404, "node nope not found"),
-            ("GET", "/v1.99/nodes", nil, 400, "client version 1.99 is too new. Maximum supported API version is 1.45"),
+            ("GET", "/v1.99/nodes", nil, 400, "client version 1.99 is too new. Maximum supported API version is \(newest)"),
             ("DELETE", "/nodes", nil, 404, "page not found"),
             ("DELETE", "/swarm", nil, 404, "page not found"),
             ("GET", "/nope", nil, 404, "page not found"),

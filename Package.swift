@@ -82,12 +82,14 @@ let package = Package(
         .target(
             name: "MachineCore",
             dependencies: [
-                "Libvirt", "DockerAPI", "DockerAPIClient", "IPAddresses", "Processes", "GoFlags", "GoTemplate",
+                "Migration", "Libvirt", "DockerAPI", "DockerAPIClient", "IPAddresses", "Processes", "GoFlags", "GoTemplate",
                 .product(name: "X509", package: "swift-certificates"),
                 .product(name: "Crypto", package: "swift-crypto"),
                 .product(name: "CryptoExtras", package: "swift-crypto"), .product(name: "NIOHTTP1", package: "swift-nio"),
             ] + nio,
             path: "Sources/Machine/Core", resources: scripts, swiftSettings: settings),
+        // QEMU's migration streams. They have a million records, so debug builds optimize this target, too.
+        .target(name: "Migration", path: "Sources/Machine/Migration", swiftSettings: settings + [.unsafeFlags(["-O"])]),
         .target(name: "Libvirt", dependencies: ["CLibvirt"], path: "Sources/Machine/Libvirt", swiftSettings: settings),
         // libvirt's functions. The library is loaded when the first one is called.
         .target(name: "CLibvirt", path: "Sources/Machine/CLibvirt", cSettings: [.treatAllWarnings(as: .error)]),
@@ -291,7 +293,7 @@ let package = Package(
         .testTarget(
             name: "MachineCoreTests",
             dependencies: [
-                "TestRequirements", "MachineCore", "Processes", "SeededRandom", "IPAddresses", "Libvirt",
+                "TestRequirements", "MachineCore", "Migration", "Processes", "SeededRandom", "IPAddresses", "Libvirt",
                 .product(name: "Crypto", package: "swift-crypto"), .product(name: "NIOCore", package: "swift-nio"),
             ],
             path: "Tests/Machine/Core", exclude: ["Recorded"],

@@ -57,7 +57,8 @@ struct Host: Sendable, Equatable {
     func fails(
         _ line: String, _ text: String, input: String? = nil, at location: SourceLocation = #_sourceLocation
     ) async throws {
-        let result = try await attempt(line, input: input)
+        // The texts are those of the guest image's client, whatever the version of the engine.
+        let result = try await attempt("PATH=/usr/bin:$PATH; \(line)", input: input)
         #expect(!result.succeeded, "\(name): \(line): \(result.text)", sourceLocation: location)
         let said = result.errorText.trimmingCharacters(in: .whitespacesAndNewlines)
         #expect(said == text, "\(name): \(line)", sourceLocation: location)

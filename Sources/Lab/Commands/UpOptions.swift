@@ -14,7 +14,7 @@ struct UpOptions: ParsableArguments {
     @Flag(
         help: """
             Create containers instead of virtual machines: much faster without KVM. They share this computer's kernel, and \
-            cannot be saved in checkpoints. ($MACHINE_LIGHT)
+            checkpoints save only their files. ($MACHINE_LIGHT)
             """)
     var light = false
 

@@ -46,8 +46,6 @@ CALL(int, virConnectGetLibVersion, (virConnectPtr conn, unsigned long *libVer), 
 CALL(char *, virConnectGetHostname, (virConnectPtr conn), (conn))
 CALL(char *, virConnectGetURI, (virConnectPtr conn), (conn))
 CALL(char *, virConnectGetCapabilities, (virConnectPtr conn), (conn))
-CALL(int, virDomainMigrateSetMaxDowntime, (virDomainPtr domain, unsigned long long downtime, unsigned int flags),
-     (domain, downtime, flags))
 CALL(char *, virConnectGetDomainCapabilities, (virConnectPtr conn, const char *emulatorbin, const char *arch, const char *machine,
      const char *virttype, unsigned int flags), (conn, emulatorbin, arch, machine, virttype, flags))
 CALL(virConnectPtr, virDomainGetConnect, (virDomainPtr domain), (domain))
@@ -86,7 +84,6 @@ CALL(int, virDomainSendProcessSignal, (virDomainPtr domain, long long pid_value,
      (domain, pid_value, signum, flags))
 CALL(int, virDomainIsActive, (virDomainPtr dom), (dom))
 CALL(int, virDomainIsPersistent, (virDomainPtr dom), (dom))
-CALL(int, virDomainGetJobInfo, (virDomainPtr dom, virDomainJobInfoPtr info), (dom, info))
 CALL(virDomainSnapshotPtr, virDomainSnapshotCreateXML, (virDomainPtr domain, const char *xmlDesc, unsigned int flags),
      (domain, xmlDesc, flags))
 CALL(int, virDomainSnapshotFree, (virDomainSnapshotPtr snapshot), (snapshot))

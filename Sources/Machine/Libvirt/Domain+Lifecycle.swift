@@ -98,10 +98,10 @@ extension Domain {
     /// A running domain is paused meanwhile; a paused one remains paused.
     /// - Parameters:
     ///   - xml: a `<domainsnapshot>` document with `<memory snapshot='external'>` and external disks.
-    ///   - live: copies the memory while the domain runs. It pauses for the pages that it has changed since they were copied.
-    public func snapshotExternally(xml: String, live: Bool = false) throws(LibvirtError) {
+    ///   - diskOnly: leaves the memory out.
+    public func snapshotExternally(xml: String, diskOnly: Bool = false) throws(LibvirtError) {
         var flags = VIR_DOMAIN_SNAPSHOT_CREATE_NO_METADATA.rawValue | VIR_DOMAIN_SNAPSHOT_CREATE_ATOMIC.rawValue
-        if live { flags |= VIR_DOMAIN_SNAPSHOT_CREATE_LIVE.rawValue }
+        if diskOnly { flags |= VIR_DOMAIN_SNAPSHOT_CREATE_DISK_ONLY.rawValue }
         let snapshot = try checkHandle(virDomainSnapshotCreateXML(handle, xml, flags), "take a snapshot of domain \(name)")
         virDomainSnapshotFree(snapshot)
     }

@@ -51,9 +51,11 @@ public final class Domain: @unchecked Sendable {
     }
 
     /// The domain XML.
-    /// - Parameter inactive: returns the definition for the next start instead of the running configuration.
-    public func xml(inactive: Bool = false) throws(LibvirtError) -> String {
-        let flags = inactive ? VIR_DOMAIN_XML_INACTIVE.rawValue : 0
+    /// - Parameters:
+    ///   - inactive: returns the definition for the next start instead of the running configuration.
+    ///   - migratable: returns a definition with which another QEMU can load the domain's state.
+    public func xml(inactive: Bool = false, migratable: Bool = false) throws(LibvirtError) -> String {
+        let flags = (inactive ? VIR_DOMAIN_XML_INACTIVE.rawValue : 0) | (migratable ? VIR_DOMAIN_XML_MIGRATABLE.rawValue : 0)
         return try ownedString(virDomainGetXMLDesc(handle, flags), "read the definition of domain \(name)")
     }
 
@@ -141,29 +143,5 @@ extension Domain {
             handle, json, UInt32(descriptors.count), &descriptors, nil, nil, &answer, 0)
         try check(status, "send a monitor command with files to domain \(name)")
         return try ownedString(answer, "read the monitor's answer of domain \(name)")
-    }
-}
-
-/// The progress of a long operation on a domain, such as saving its memory.
-public struct DomainJob: Hashable, Sendable {
-    public var isActive: Bool
-    /// In bytes. Zero before the first byte is copied.
-    public var total: UInt64
-    /// In bytes. Grows when the guest changes memory that is already copied.
-    public var remaining: UInt64
-}
-
-extension Domain {
-    public func job() throws(LibvirtError) -> DomainJob {
-        var info = virDomainJobInfo()
-        try check(virDomainGetJobInfo(handle, &info), "read the progress of domain \(name)")
-        return DomainJob(
-            isActive: info.type != CInt(VIR_DOMAIN_JOB_NONE.rawValue), total: info.memTotal, remaining: info.memRemaining)
-    }
-
-    /// Sets how long the domain may pause at the end of a live copy of its memory. Without such a pause, the copy ends when the domain
-    /// changes nothing any more.
-    public func setLongestPause(milliseconds: UInt64) throws(LibvirtError) {
-        try check(virDomainMigrateSetMaxDowntime(handle, milliseconds, 0), "limit the pause of domain \(name)")
     }
 }

@@ -45,7 +45,9 @@ import Testing
         #expect(try await complete("docker-machine create --memory ") == [])
         #expect(try await complete("docker-machine env --shell f") == ["fish"])
         #expect(
-            try await complete("docker-machine image ") == ["build", "template", "unpack", "ls", "rm", "save", "load", "inspect"])
+            try await complete("docker-machine image ") == [
+                "build", "template", "engine", "unpack", "ls", "rm", "save", "load", "inspect",
+            ])
         #expect(try await complete("docker-machine image template --") == ["--memory", "--cpus", "--orchestrator", "--help"])
         #expect(try await complete("docker-machine image template --memory ") == [])
         #expect(try await complete("docker-machine image template ") == ["0a1b", "dd44"])

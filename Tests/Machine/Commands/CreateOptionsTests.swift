@@ -172,7 +172,7 @@ import Testing
 
     @Test func `each given flag without effect causes a warning`() throws {
         let options = try options(
-            "n -d virtualbox --virtualbox-ui-type gui --virtualbox-no-share --virtualbox-boot2docker-url http://x --hyperv-virtual-switch s"
+            "n -d virtualbox --virtualbox-ui-type gui --virtualbox-no-vtx-check --virtualbox-boot2docker-url http://x --hyperv-virtual-switch s"
         )
         #expect(options.warnings.count == 4)
         #expect(
@@ -185,7 +185,7 @@ import Testing
         "virtualbox-nat-nictype=x",
         "virtualbox-hostonly-nictype=x", "virtualbox-hostonly-nicpromisc=x", "virtualbox-ui-type=x",
         "virtualbox-hostonly-no-dhcp",
-        "virtualbox-no-share", "virtualbox-no-dns-proxy", "virtualbox-no-vtx-check", "virtualbox-share-folder=a:b",
+        "virtualbox-no-dns-proxy", "virtualbox-no-vtx-check", "virtualbox-share-folder=a:b",
         "kvm-boot2docker-url=x", "kvm-cache-mode=x", "kvm-io-mode=x", "qemu-program=x", "qemu-display", "qemu-nographic",
         "qemu-display-type=x", "qemu-virtio-drives", "qemu-network=tap", "qemu-network-interface=x", "qemu-network-address=x",
         "qemu-network-bridge=x", "qemu-boot2docker-url=x", "qemu-cache-mode=x", "qemu-io-mode=x", "qemu-localports=1-2",
@@ -227,7 +227,7 @@ import Testing
         let engine = machine.engine
         #expect(engine.arbitraryFlags == ["a=b", "c=d"] && engine.labels == ["x=y"] && engine.environment == ["K=V"])
         #expect(engine.insecureRegistries == ["r:5000"] && engine.registryMirrors == ["http://m"])
-        #expect(engine.storageDriver == "overlay2" && options.warnings.count == 1)
+        #expect(engine.storageDriver == "overlay2" && options.warnings.count == 2)
         #expect(machine.serverNames == ["s"] && engine.installURL == "u")
         let mirrors = ["HOME": "/h", "ENGINE_REGISTRY_MIRROR": "a,b"]
         #expect(try self.machine("n", environment: mirrors).engine.registryMirrors == ["a", "b"])

@@ -9,7 +9,8 @@ import Testing
     }
 
     @Test func `flags become a request`() throws {
-        let line = "--engine-version v28.5 --extra-disk 10GB --extra-disk 512 --extra-network 10.1.0.5/16,MTU=1400 --provision-package Git,jq"
+        let line =
+            "--engine-version v28.5 --extra-disk 10GB --extra-disk 512 --extra-network 10.1.0.5/16,MTU=1400 --provision-package Git,jq"
         let request = try options(line).requests[0]
         #expect(request.customization.engine?.description == "v28.5" && request.customization.packages == ["git", "jq"])
         #expect(request.disksMB == [10240, 512])
@@ -18,8 +19,8 @@ import Testing
 
     @Test(arguments: [
         ("--share /nowhere/a:/srv/a/", ["/nowhere/a:/srv/a"]), ("--share /nowhere/a", ["/nowhere/a:/nowhere/a"]),
-        ("-d virtualbox --virtualbox-share-folder /nowhere/a:hosthome", ["/nowhere/a:/hosthome"]),
-        ("-d virtualbox --virtualbox-share-folder /nowhere/a:b --virtualbox-no-share", []), ("", []),
+        ("-d virtualbox --virtualbox-share-folder /usr:hosthome", ["/usr:/hosthome"]),
+        ("-d virtualbox --virtualbox-share-folder /usr:b --virtualbox-no-share", []), ("", []),
     ])
     func `folders are shared only on request`(_ line: String, _ folders: [String]) throws {
         #expect(try options(line).requests[0].folders.map(\.description) == folders)
@@ -29,7 +30,8 @@ import Testing
         ("--engine-version 2", "Debian has Docker 20.10.24"), ("--engine-version 28.1", "but not 28.1"),
         ("--engine-version latest", "but not latest"), ("--engine-version https://example.org/docker.tgz", "#sha256=DIGEST"),
         ("--extra-disk large", "such as 10G"), ("--extra-disk 0", "between 1M"), ("--extra-network 10.0.0.0/24,mtu=5", "MTU 5"),
-        ("--extra-network 10.0.0.0/24,ip=10.0.1.1", "not an assignable address"), ("--extra-network 10.0.0.0/24,fast", "of the form"),
+        ("--extra-network 10.0.0.0/24,ip=10.0.1.1", "not an assignable address"),
+        ("--extra-network 10.0.0.0/24,fast", "of the form"),
         ("--share a:/", "HOST:GUEST"), ("--share a:/b:ro", "more than the two parts"), ("--share a:/b/../etc", "HOST:GUEST"),
         ("--provision-package=-y", "not the name of a Debian package"), ("--provision-script /nowhere", "path of a text file"),
     ])
@@ -39,7 +41,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ("--engine-install-url https://example.org/19.03.sh", "--engine-install-url"), ("--light --disk-size 30000", "--libvirt-disk-size"),
+        ("--engine-install-url https://example.org/19.03.sh", "--engine-install-url"),
+        ("--light --disk-size 30000", "--libvirt-disk-size"),
         ("--light --cold", "--cold"), ("-d generic --generic-ip-address a --light", "--light"),
         ("-d none --url tcp://a:1 --engine-label a=b", "--engine-label"),
     ])

@@ -116,10 +116,10 @@ struct BedCheckpointTests {
 
     private func expectRemovalDeletesUnusedLayers() async throws {
         // A local constant, so that a failure prints the volumes.
-        let kept = try await store.volumes().filter { $0.hasSuffix(".memory") }
-        #expect(kept == ["k1~first.memory", "k1~second.memory"])
+        let kept = try await store.volumes().filter { $0.hasSuffix(".domain") }
+        #expect(kept == ["k1~first.domain", "k1~second.domain"])
         try await store.machines.removeCheckpoint("first", of: ["k1"]) { _ in }
-        #expect(try await store.volumes().filter { $0.hasSuffix(".memory") } == ["k1~second.memory"])
+        #expect(try await store.volumes().filter { $0.hasSuffix(".domain") } == ["k1~second.domain"])
         try await rewind("second")
         #expect(try await files() == ["/dev/shm/one", "/dev/shm/two", "one", "two"])
         try await store.machines.removeCheckpoint("second", of: ["k1"]) { _ in }

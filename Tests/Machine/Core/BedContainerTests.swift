@@ -46,11 +46,25 @@ struct BedContainerTests {
         try await store.expectNothingLeft()
     }
 
-    @Test(.timeLimit(.minutes(5))) func `the memory of a machine cannot be saved`() async throws {
+    @Test(.timeLimit(.minutes(5))) func `a checkpoint has the files of a machine, but not its memory`() async throws {
         try await withMachine {
-            await #expect { try await store.machines.checkpoint("before", of: ["n1"]) { _ in } } throws: {
+            await #expect { try await store.machines.suspend(["n1"]) { _ in } } throws: {
                 "\($0)".contains("\"n1\" is a container")
             }
+            let note = "docker run --rm -v notes:/notes busybox"
+            _ = try await store.ssh("n1", "touch kept /dev/shm/lost; sudo rm /etc/debian_version; \(note) touch /notes/first")
+            try await store.machines.checkpoint("before", of: ["n1"]) { _ in }
+            await #expect(throws: MachineError.self) { try await store.machines.checkpoint("before", of: ["n1"]) { _ in } }
+            await #expect(throws: MachineError.self) { try await store.machines.rewind(to: "other", of: ["n1"]) { _ in } }
+            for _ in 1...2 {
+                _ = try await store.ssh("n1", "mv kept later; \(note) touch /notes/second; docker rmi busybox")
+                try await store.machines.rewind(to: "before", of: ["n1"]) { _ in }
+                let list =
+                    "ls; ls /dev/shm; ls /etc | grep debian_version; docker run --rm --pull never -v notes:/notes busybox ls /notes"
+                #expect(try await store.ssh("n1", list) == "kept\nfirst")
+            }
+            try await store.machines.removeCheckpoint("before", of: ["n1"]) { _ in }
+            await #expect(throws: MachineError.self) { try await store.machines.rewind(to: "before", of: ["n1"]) { _ in } }
         }
     }
 

@@ -29,7 +29,8 @@ import Testing
         for string in strings { request.write(string: string.utf8) }
         for number in numbers { request.bytes.writeInteger(number) }
         var response = try #require(server.respond(to: request.bytes))
-        let (code, id, first) = try #require(response.readMultipleIntegers(as: (UInt8, UInt32, UInt32).self))
+        let header = response.readMultipleIntegers(as: (UInt8, UInt32, UInt32).self)
+        let (code, id, first) = try #require(header)
         #expect(id == 7)
         return code != SFTPPacket.Kind.status.rawValue || first == 0
     }
@@ -76,7 +77,9 @@ import Testing
     @Test func `random bytes get an answer`() {
         var random = SeededRandom(seed: 1)
         for _ in 0..<5000 {
-            let body = (0..<Int.random(in: 4..<40, using: &random)).map { _ in [0, 0, 0, 0, 1, 4, 0x61, 255].randomElement(using: &random) ?? 0 }
+            let body = (0..<Int.random(in: 4..<40, using: &random)).map { _ in
+                [0, 0, 0, 0, 1, 4, 0x61, 255].randomElement(using: &random) ?? 0
+            }
             let bytes: [UInt8] = [.random(in: 0...21, using: &random)] + body.map(UInt8.init)
             #expect(server.respond(to: ByteBuffer(bytes: bytes)) != nil)
         }

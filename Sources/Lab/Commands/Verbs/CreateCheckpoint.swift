@@ -1,12 +1,13 @@
 import ArgumentParser
 import LabCore
+import LabFile
 
 struct CreateCheckpoint: LabVerb {
     static let configuration = CommandConfiguration(
         commandName: "checkpoint", abstract: "Save the state of all machines of a lab under a name.",
-        usage: "lab checkpoint [<lab>] <name> [--replace] [--when-idle]",
+        usage: "lab checkpoint [<lab>] <name> [--replace] [--when-idle] [--with-memory]",
         discussion:
-            "A checkpoint holds memory, devices and disks, all from the same instant. The machines keep running. Return to it with lab rewind."
+            "A checkpoint holds memory, devices and disks, all from the same instant. The machines keep running. Return to it with lab rewind. Light machines save only their files."
     )
 
     @OptionGroup var options: LabOptions
@@ -16,6 +17,9 @@ struct CreateCheckpoint: LabVerb {
 
     @Flag(help: "Wait until the machines have nothing to do, for at most 15 s. A rewind then takes less time.")
     var whenIdle = false
+
+    @Flag(help: "Fail for light machines, whose memory cannot be saved.")
+    var withMemory = false
 
     @Argument(help: "Optional lab, then the name of the new checkpoint.")
     var names: [String]
@@ -33,6 +37,10 @@ struct CreateCheckpoint: LabVerb {
             throw ValidationError("\"\(name)\" is a lab; name the checkpoint, too: lab checkpoint \(name) <name>")
         }
         try await options.withLockedLab(lab) { workspace in
+            guard !withMemory || !workspace.topology.isLight else {
+                throw LabError(
+                    "the memory of light machines cannot be saved: leave --with-memory out, or create the lab without --light")
+            }
             let start = SuspendingClock.now
             let checkpoint = try await LabCheckpoints(workspace).create(name, replaces: replace, whenIdle: whenIdle)
             let count = checkpoint.machines.count

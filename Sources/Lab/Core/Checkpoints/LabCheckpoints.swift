@@ -66,7 +66,9 @@ public struct LabCheckpoints: Sendable {
         try await removeIncomplete()
         if state.checkpoint(name) != nil { try await remove(name) }
         let running = machines.filter { $0.state == .running }.map(\.name)
-        // Containers have no checkpoints: see the error below.
+        if state.isLight {
+            lab.events(.note("Light machines save their files, but not their memory: a rewind is a start after a power failure"))
+        }
         if whenIdle, !state.isLight { await IdleWait(fleet: lab.fleet)(running) }
         let faults = FaultList(lab).all()
         if !faults.isEmpty {

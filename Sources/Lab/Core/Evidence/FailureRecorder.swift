@@ -68,7 +68,7 @@ public struct FailureRecorder: Sendable {
     private func save(_ name: String, _ record: inout Record) async throws {
         guard !lab.topology.isLight else {
             record.notes.append(
-                "Containers have no checkpoints. The machines stay as the failure left them: \(lab.command("open"))")
+                "Containers cannot save their memory. The machines stay as the failure left them: \(lab.command("open"))")
             return
         }
         let checkpoint = Checkpoint.name(for: name)

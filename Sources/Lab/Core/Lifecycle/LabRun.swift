@@ -155,8 +155,7 @@ public struct LabRun: Sendable {
         let conflicts = lab.topology.steps.lazy.compactMap { step in
             step.action.conflictWithContainers.map { ("step \"\(step.name)\"", $0) }
         }
-        let checkpoints = ("--checkpoint-steps", Step.Action.checkpoint("").conflictWithContainers ?? "")
-        guard let (place, reason) = conflicts.first ?? (options.runner.createsCheckpoints ? checkpoints : nil) else { return }
+        guard let (place, reason) = conflicts.first else { return }
         throw LabError("\(place) needs virtual machines, because \(reason); run the lab without --light")
     }
 

@@ -26,9 +26,9 @@ public struct Step: Sendable, Equatable {
         /// Why the action needs virtual machines; nil if containers can do it, too.
         package var conflictWithContainers: String? {
             switch self {
-            case .checkpoint, .rewind, .suspend, .resume: "the memory of containers cannot be saved"
+            case .suspend, .resume: "the memory of containers cannot be saved"
             case .fault(let fault): fault.conflictWithContainers
-            case .run, .deploy, .upgrade, .wait, .check, .type: nil
+            case .run, .deploy, .upgrade, .checkpoint, .rewind, .wait, .check, .type: nil
             }
         }
     }

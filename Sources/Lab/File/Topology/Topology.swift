@@ -46,9 +46,10 @@ public struct Topology: Sendable {
     public var managers: [TopologyMachine] { machines.filter { $0.role == .manager } }
     public var workers: [TopologyMachine] { machines.filter { $0.role == .worker } }
 
-    /// True if containers cannot be all machines, or cannot do all steps.
+    /// True if containers cannot be all machines, or cannot do all steps. They can rewind, but the steps may rely on the memory.
     public var needsVirtualMachines: Bool {
-        machines.contains { $0.request.conflictWithContainers != nil }
+        for case .rewind in steps.map(\.action) { return true }
+        return machines.contains { $0.request.conflictWithContainers != nil }
             || steps.contains { $0.action.conflictWithContainers != nil }
     }
 

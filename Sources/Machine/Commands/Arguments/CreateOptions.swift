@@ -40,9 +40,10 @@ struct CreateOptions: Sendable {
             throw .configuration("--ip requires a single machine name, not \(names.count)")
         }
 
-        try request.readCustomization(flags, &reader)
+        try request.readCustomization(flags)
 
         var warnings = reader.warnings + Self.warnings(flags, &reader, about: request, kind: kind)
+        if let warning = request.readVirtualBoxFolder(&reader) { warnings.append(warning) }
         if kind == .none, !Self.isEngineURL(request.url) {
             warnings.append("\(goQuote(request.url.printable)) is not a Docker engine URL such as tcp://192.168.99.100:2376.")
         }

@@ -5,7 +5,7 @@ import MachineCore
 
 extension CreateRequest {
     /// Reads the flags that make a machine like a server: software, disks, networks and folders.
-    mutating func readCustomization(_ flags: ParsedFlags, _ reader: inout DriverFlagReader) throws(UsageError) {
+    mutating func readCustomization(_ flags: ParsedFlags) throws(UsageError) {
         do {
             // The variable is for machines that this program creates.
             let isOwn = try DriverKind(name: driverName) == .libvirt || flags.source(of: "engine-version") == .commandLine
@@ -18,16 +18,30 @@ extension CreateRequest {
             customization.isFileServer = flags.bool("file-server")
             disksMB = try flags.strings("extra-disk").map(Self.diskSize)
             cards = try flags.strings("extra-network").map(NetworkCard.init)
-            let former = reader.bool(.noFolder) ? nil : reader.given(.folder)
-            folders = try (flags.strings("share") + [former].compactMap(\.self)).map(PathPair.init)
+            folders = try flags.strings("share").map(PathPair.init)
+            try Self.requireSharing(folders)
         } catch {
             throw .configuration("\(error)")
         }
-        if !folders.isEmpty, ProcessInfo.processInfo.environment["MACHINE_NO_SHARE"] == "1" {
-            throw .configuration(
-                "MACHINE_NO_SHARE forbids shared folders, as in a class: copy the files with --provision-file instead")
-        }
         resolvePaths(in: URL(filePath: FileManager.default.currentDirectoryPath))
+    }
+
+    /// Adds the folder of VirtualBox's flag. Returns a warning if it cannot be shared: scripts for docker-machine continue without it.
+    mutating func readVirtualBoxFolder(_ reader: inout DriverFlagReader) -> String? {
+        guard !reader.bool(.noFolder), let text = reader.given(.folder) else { return nil }
+        do {
+            let all = folders + [try PathPair(text).resolved(in: URL(filePath: FileManager.default.currentDirectoryPath))]
+            try Self.requireSharing(all)
+            if let problem = SharedFolders.problem(with: all) { throw MachineError.failed(problem) }
+            folders = all
+            return nil
+        } catch { return "--\(reader.lastFlag) has no effect: \(error)." }
+    }
+
+    private static func requireSharing(_ folders: [PathPair]) throws {
+        guard !folders.isEmpty, ProcessInfo.processInfo.environment["MACHINE_NO_SHARE"] == "1" else { return }
+        throw MachineError.failed(
+            "MACHINE_NO_SHARE forbids shared folders, as in a class: copy the files with --provision-file instead")
     }
 
     private static func script(at path: String) throws -> String {

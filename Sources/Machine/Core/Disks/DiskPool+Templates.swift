@@ -1,5 +1,6 @@
 import Foundation
 import Libvirt
+import Migration
 
 /// Templates in the storage pool. All calls block.
 extension DiskPool {
@@ -7,6 +8,7 @@ extension DiskPool {
     static func templateDisk(_ digest: String) -> String { "\(prefix)\(digest).qcow2" }
     static func templateMemory(_ digest: String) -> String { "\(prefix)\(digest).ram" }
     static func templateState(_ digest: String) -> String { "\(prefix)\(digest).state" }
+    private static func templatePages(_ digest: String) -> String { "\(prefix)\(digest).pages" }
     private static func templateNote(_ digest: String) -> String { "\(prefix)\(digest).json" }
 
     /// Returns the template's digest for the name of its disk (without extension), and nil for other disks.
@@ -74,11 +76,39 @@ extension DiskPool {
         try pool.volume(named: Self.templateMemory(digest))?.delete()
     }
 
+    /// Returns the digests of a template's memory, by which checkpoints find their changes.
+    ///
+    /// - Parameter work: a private folder for temporary files; nil only reads.
+    func pageDigests(ofTemplate digest: String, storingThrough work: URL? = nil) throws -> PageDigests {
+        guard let memory = try pool.volume(named: Self.templateMemory(digest)) else {
+            throw MachineError.failed("the memory of template \(digest) is missing: restart its machines")
+        }
+        let pages = Int(try memory.info.capacity) / PageDigests.pageSize
+        if let known = try pool.volume(named: Self.templatePages(digest)).flatMap({
+            PageDigests(bytes: try $0.contents(), pages: pages)
+        }) {
+            return known
+        }
+        // Templates of former releases have no digests.
+        var digests = PageDigests()
+        try memory.download { bytes in
+            digests.append(bytes)
+            return true
+        }
+        guard let file = work?.appending(path: "pages") else { return digests }
+        try Data(digests.bytes).writePrivately(to: file)
+        try pool.upload(file, as: Self.templatePages(digest), mode: "0600")
+        return digests
+    }
+
     /// Uploads the state, then the note that marks the template as complete.
     func completeTemplate(_ template: MachineTemplate, state: URL) throws -> MachineTemplate {
         var template = template
         try checkRoom(try Self.size(of: state))
         try pool.upload(state, as: Self.templateState(template.digest), mode: "0600")
+        if template.sharesMemory {
+            _ = try pageDigests(ofTemplate: template.digest, storingThrough: state.deletingLastPathComponent())
+        }
         try Self.refresh(pool)
         template.diskModified = try pool.volume(named: Self.templateDisk(template.digest))?.modified ?? ""
         template.stateModified = try pool.volume(named: Self.templateState(template.digest))?.modified ?? ""
@@ -103,7 +133,7 @@ extension DiskPool {
 
     private func removeTemplateVolumes(_ digest: String) throws {
         // The note first: without it, the other files do not count as a template.
-        for name in [Self.templateNote, Self.templateState, Self.templateMemory, Self.templateDisk] {
+        for name in [Self.templateNote, Self.templatePages, Self.templateState, Self.templateMemory, Self.templateDisk] {
             try pool.volume(named: name(digest))?.delete()
         }
     }

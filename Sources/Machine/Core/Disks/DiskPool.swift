@@ -266,21 +266,39 @@ struct DiskPool: Sendable {
 /// Disk layers and checkpoints of machines. All calls block.
 ///
 /// A machine's first layer is `NAME.qcow2`. Each checkpoint freezes the current layer and adds `NAME~NUMBER.qcow2` on top; each
-/// rewind adds such a layer to a frozen one. A checkpoint is `NAME~CHECKPOINT.memory`, the memory as libvirt saves it. The file
-/// contains the domain XML, and thereby the path of the layer that belongs to it. If the machine was off, the checkpoint is an empty disk
-/// upon that layer, `NAME~CHECKPOINT.off`. Machine names cannot contain `~`. Further disks have layers and `.off` disks under their own
-/// names (``MachineDisk``).
+/// rewind adds such a layer to a frozen one. A checkpoint is a volume `NAME~CHECKPOINT.KIND`, which leads to its layers. Machine names
+/// cannot contain `~`. Further disks have layers and `.off` disks under their own names (``MachineDisk``).
 extension DiskPool {
     private static let mark = "~"
-    private static let suffix = ".memory"
-    private static let suffixIfOff = ".off"
 
     /// One machine's part of a checkpoint.
     struct Checkpoint {
+        enum Kind: String, CaseIterable {
+            /// The domain XML. The machine's folder has the memory that differs from the template's.
+            case changes = ".domain"
+            /// The domain XML and the whole memory, as libvirt saves them. Remote hosts and former releases write these.
+            case whole = ".memory"
+            /// An empty disk upon the frozen layer of a machine that was off.
+            case off = ".off"
+        }
+
         var name: String
         var volume: StorageVolume
-        /// True if the machine was off, so that there is no memory.
-        var isOff: Bool
+        var kind: Kind
+
+        /// Parses the name of a volume.
+        init?(_ volume: StorageVolume) {
+            guard let kind = Kind.allCases.first(where: { volume.name.hasSuffix($0.rawValue) }),
+                let mark = volume.name.firstRange(of: DiskPool.mark)
+            else { return nil }
+            (name, self.volume, self.kind) = (String(volume.name[mark.upperBound...].dropLast(kind.rawValue.count)), volume, kind)
+        }
+
+        /// The domain of a machine that was on.
+        func xml(_ connection: Connection) throws -> String {
+            kind == .whole
+                ? try connection.savedDomainXML(in: volume.path) : String(decoding: try volume.contents(), as: UTF8.self)
+        }
     }
 
     /// The layers of a machine's disk, oldest first.
@@ -290,21 +308,19 @@ extension DiskPool {
     }
 
     func checkpoints(of machine: String) throws -> [Checkpoint] {
-        try pool.volumes().compactMap { volume in
-            guard volume.name.hasPrefix(machine + Self.mark) else { return nil }
-            let isOff = volume.name.hasSuffix(Self.suffixIfOff)
-            let suffix = isOff ? Self.suffixIfOff : Self.suffix
-            guard volume.name.hasSuffix(suffix) else { return nil }
-            let name = volume.name.dropFirst(machine.count + Self.mark.count).dropLast(suffix.count)
-            return Checkpoint(name: String(name), volume: volume, isOff: isOff)
-        }
+        try pool.volumes().filter { $0.name.hasPrefix(machine + Self.mark) }.compactMap(Checkpoint.init)
     }
 
     func checkpoint(_ name: String, of machine: String) throws -> Checkpoint? {
         try checkpoints(of: machine).first { $0.name == name }
     }
 
-    static func checkpointName(_ name: String, of machine: String) -> String { machine + mark + name + suffix }
+    /// The checkpoints of all machines that were on.
+    func runningCheckpoints() throws -> [Checkpoint] { try pool.volumes().compactMap(Checkpoint.init).filter { $0.kind != .off } }
+
+    static func checkpointName(_ name: String, _ kind: Checkpoint.Kind, of machine: String) -> String {
+        machine + mark + name + kind.rawValue
+    }
 
     /// Records a checkpoint of a machine that is off.
     ///
@@ -312,7 +328,7 @@ extension DiskPool {
     func createCheckpoint(_ name: String, ofStopped machine: String, upon layer: String) throws {
         _ = try pool.createVolume(
             xml: Self.xml(
-                name: machine + Self.mark + name + Self.suffixIfOff, bytes: try capacity(of: layer), format: "qcow2",
+                name: Self.checkpointName(name, .off, of: machine), bytes: try capacity(of: layer), format: "qcow2",
                 backing: layer,
                 mode: "0600"))
     }
@@ -399,11 +415,6 @@ extension DiskPool {
     func removeSwarmdVolume(_ digest: String) throws {
         try pool.volume(named: Self.marker(ofSwarmd: digest))?.delete()
         try pool.volume(named: Self.name(ofSwarmd: digest))?.delete()
-    }
-
-    /// Volumes with the memory that belongs to checkpoints.
-    func savedMemories() throws -> [StorageVolume] {
-        try pool.volumes().filter { $0.name.contains("~") && $0.name.hasSuffix(".memory") }
     }
 }
 

@@ -184,7 +184,7 @@ struct ContainerDriver: DomainDriver {
         return try await ImageCache(store: store).unpack(try ImageCache(store: store).image(digest: digest)).path
     }
 
-    private func folder(_ connection: Connection) throws -> ContainerFolder {
+    func folder(_ connection: Connection) throws -> ContainerFolder {
         guard let pool = try DiskPool.ensure(connection).pool.targetPath else { throw DiskPool.notAFolder }
         return ContainerFolder(domain: domainName, pool: pool)
     }

@@ -10,6 +10,8 @@ import Processes
 ///     swarmd/               swarmd and its systemd units, if the machine runs it
 ///     swarmd.own/  .work/   changes to the program that the machine shares with others (``SharedSwarmd``)
 ///     layer/                a copy of the machine's ``CustomLayer``, until its first start
+///     checkpoints/  next/   copies of root, docker and containerd (``LightCheckpoint``)
+///     group                 the control group that freezes the machine
 ///     log                   errors of the last start
 ///
 /// Only root can open the folder. So libvirt stores the machine's identity there, and the machine itself creates the rest when it starts

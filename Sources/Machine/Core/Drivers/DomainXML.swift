@@ -258,6 +258,25 @@ extension DomainXML {
         return disk.documentText ?? xml
     }
 
+    static func memoryBytes(in xml: String) -> Int? {
+        XMLReader(xml)?.text(at: "/domain/memory[@unit='KiB']").flatMap { Int($0) }.map { $0 << 10 }
+    }
+
+    /// Returns true for a fork that has not booted since.
+    static func hasMemoryFile(_ xml: String) -> Bool { arguments(in: xml).contains { $0.hasPrefix("memory-backend-file,") } }
+
+    private static func arguments(in xml: String) -> [String] {
+        XMLReader(xml)?.texts(at: "/domain/*[local-name()='commandline']/*/@value") ?? []
+    }
+
+    /// Returns the XML of a domain whose QEMU waits for a migration stream. That of a fork does so already.
+    static func waitingForState(_ xml: String) -> String {
+        guard !arguments(in: xml).contains("-incoming"), let end = xml.ranges(of: "</domain>").last else { return xml }
+        let element =
+            "<commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'><arg value='-incoming'/><arg value='defer'/></commandline>"
+        return xml.replacingCharacters(in: end, with: element + "</domain>")
+    }
+
     /// Returns the XML of a fork with anonymous memory instead of its template's file.
     ///
     /// A restore overwrites all pages. With the file, the kernel would first copy each of them, and could not use huge pages.

@@ -15,7 +15,7 @@ struct LibvirtDriver: DomainDriver {
 
     func start(log: @escaping Log) async throws {
         if (try? await state()) == .paused {
-            try await host.perform { [self] in try domain($0)?.resume() }
+            try await host.perform { [self] in try resume($0) }
             return try await refreshGuest()
         }
         try await restoreNetwork()

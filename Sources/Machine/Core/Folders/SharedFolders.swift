@@ -21,7 +21,7 @@ public struct SharedFolders: Sendable {
     ]
 
     /// Returns the reason why a machine cannot have these folders; nil if it can.
-    static func problem(with folders: [PathPair]) -> String? {
+    public static func problem(with folders: [PathPair]) -> String? {
         for (index, folder) in folders.enumerated() {
             guard (try? URL(filePath: folder.host).resourceValues(forKeys: [.isDirectoryKey]))?.isDirectory == true else {
                 return "cannot share \(folder.host), because there is no such folder: create it first"

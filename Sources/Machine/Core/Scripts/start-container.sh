@@ -46,6 +46,8 @@ if ! grep -q '^[1-9]' /proc/self/cgroup; then
     mkdir -p "$own.machine"
     cat "$own/memory.max" >"$own.machine/memory.max"
     echo $$ >"$own.machine/cgroup.procs"
+    echo "${own#/sys/fs/cgroup}.machine" >group
     exec setpriv --pdeathsig KILL /usr/lib/swarmlab/container-init
 fi
+grep -w freezer /proc/self/cgroup | cut -d: -f3- | grep -vx / >group || :
 exec /usr/lib/swarmlab/container-init

@@ -65,9 +65,9 @@ extension Machines {
                 if let xml = try? domain.xml(inactive: inactive) { documents.append((domain.name, xml)) }
             }
         }
-        for volume in try pool.savedMemories() {
-            guard let xml = try? connection.savedDomainXML(in: try volume.path) else { continue }
-            documents.append((String(volume.name.dropLast(".memory".count)), xml))
+        for checkpoint in try pool.runningCheckpoints() {
+            guard let xml = try? checkpoint.xml(connection) else { continue }
+            documents.append((String(checkpoint.volume.name.dropLast(checkpoint.kind.rawValue.count)), xml))
         }
         return try digests.map { digest in
             let serial = SwarmdDisk.serial(digest)

@@ -2,7 +2,7 @@ import Foundation
 
 /// A machine that was frozen after its first boot, when its engine had started. New machines are forked from it.
 ///
-/// Its files in libvirt's storage pool are `template-DIGEST.qcow2` (disk layer), `.ram` (memory, if forks share it), `.state`
+/// Its files in libvirt's storage pool are `template-DIGEST.qcow2` (disk layer), `.ram` and `.pages` (shared memory and its digests), `.state`
 /// (processors, devices, and memory that is not shared) and `.json` (this type, written last).
 public struct MachineTemplate: Codable, Sendable, Equatable {
     /// The first 12 hexadecimal digits of the SHA-256 of everything that the template depends on.

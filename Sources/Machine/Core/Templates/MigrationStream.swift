@@ -1,6 +1,7 @@
 import Foundation
 import Glibc
 import Libvirt
+import Migration
 
 /// Transfers a guest's state out of or into QEMU, as a migration stream through a pipe.
 ///
@@ -14,33 +15,50 @@ struct MigrationStream: Sendable {
 
     /// Saves the state of a paused guest.
     func save(to file: FileHandle) throws {
-        let (reading, writing) = try Self.pipe()
-        defer { close(reading) }
-        let pump = Pump {
-            var buffer = [UInt8](repeating: 0, count: 1 << 18)
-            while true {
-                let count = read(reading, &buffer, buffer.count)
-                if count == 0 { return }
-                guard count > 0 else {
-                    if errno == EINTR { continue }
-                    throw MachineError.failed("cannot read a guest's state: \(String(cString: strerror(errno)))")
-                }
-                try file.write(contentsOf: buffer[..<count])
-            }
+        let pump = try begin { pipe in
+            var copy = StreamCopy(from: pipe, to: file.fileDescriptor)
+            try copy.finish()
         }
-        do {
-            defer { close(writing) }
-            try prepare(writing)
-            try command("migrate", ["uri": "fd:\(Self.name)"])
-            try waitUntilDone()
-        }
+        try wait(until: "completed")
         try pump.wait()
+    }
+
+    /// Starts to save the state of a guest.
+    ///
+    /// - Parameter reader: reads the stream from a pipe, on a thread of its own. If it fails, so does the migration.
+    func begin(_ reader: @escaping @Sendable (CInt) throws -> Void) throws -> Pump {
+        let (reading, writing) = try Self.pipe()
+        defer { close(writing) }
+        let pump = Pump {
+            defer { close(reading) }
+            try reader(reading)
+        }
+        try prepare(writing)
+        try command("migrate", ["uri": "fd:\(Self.name)"])
+        return pump
     }
 
     /// Loads the state of a guest from a volume. Its QEMU must be waiting for it; the guest remains paused.
     ///
     /// - Parameter check: receives every byte.
     func load(from volume: StorageVolume, checking check: @escaping @Sendable (UnsafeRawBufferPointer) -> Void) throws {
+        try load { pipe in
+            try volume.download { bytes in
+                check(bytes)
+                return Self.write(bytes, to: pipe)
+            }
+        }
+    }
+
+    /// Loads the state of a guest from a file.
+    func load(from file: FileHandle) throws {
+        try load { pipe in
+            var copy = StreamCopy(from: file.fileDescriptor, to: pipe)
+            try copy.finish()
+        }
+    }
+
+    private func load(_ writer: @escaping @Sendable (CInt) throws -> Void) throws {
         let (reading, writing) = try Self.pipe()
         let closeReading = Once { close(reading) }
         defer { closeReading.run() }
@@ -50,16 +68,13 @@ struct MigrationStream: Sendable {
         }
         let pump = Pump {
             defer { close(writing) }
-            try volume.download { bytes in
-                check(bytes)
-                return Self.write(bytes, to: writing)
-            }
+            try writer(writing)
         }
         do {
             try command("migrate-incoming", ["uri": "fd:\(Self.name)"])
             // QEMU has its own copy of the descriptor. If QEMU dies, writing to the pipe now fails instead of blocking.
             closeReading.run()
-            try waitUntilDone()
+            try wait(until: "completed")
         } catch {
             closeReading.run()
             try? pump.wait()
@@ -67,27 +82,28 @@ struct MigrationStream: Sendable {
         }
         try pump.wait()
         // If this machine is saved later, its memory must be included.
-        if leavesOutSharedMemory { try leaveOutSharedMemory(false) }
+        if leavesOutSharedMemory { try set("x-ignore-shared", to: false) }
     }
 
     private static let name = "state"
 
     private func prepare(_ descriptor: CInt) throws {
-        if leavesOutSharedMemory { try leaveOutSharedMemory(true) }
+        if leavesOutSharedMemory { try set("x-ignore-shared", to: true) }
         try command("getfd", ["fdname": Self.name], files: [descriptor])
     }
 
-    private func leaveOutSharedMemory(_ state: Bool) throws {
-        let capability: [String: any Sendable] = ["capability": "x-ignore-shared", "state": state]
+    func set(_ name: String, to state: Bool) throws {
+        let capability: [String: any Sendable] = ["capability": name, "state": state]
         try command("migrate-set-capabilities", ["capabilities": [capability]])
     }
 
-    private func waitUntilDone() throws {
+    /// Waits until the migration has a status.
+    func wait(until status: String) throws {
         let deadline = SuspendingClock().now + timeout
         while SuspendingClock().now < deadline {
             let answer = try command("query-migrate")
             switch answer["status"] as? String {
-            case "completed": return
+            case status: return
             case "failed", "cancelled":
                 throw MachineError.failed(
                     "QEMU cannot transfer the guest's state: \(answer["error-desc"] as? String ?? "no reason given")")
@@ -98,7 +114,7 @@ struct MigrationStream: Sendable {
     }
 
     @discardableResult
-    private func command(
+    func command(
         _ name: String, _ arguments: [String: any Sendable] = [:], files: [CInt] = []
     ) throws -> [String: Any] {
         let request: [String: Any] = ["execute": name, "arguments": arguments]
@@ -117,6 +133,8 @@ struct MigrationStream: Sendable {
             throw MachineError.failed("cannot create a pipe: \(String(cString: strerror(errno)))")
         }
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
+        // F_SETPIPE_SZ. With the usual 64 KiB, both sides mostly wake each other up.
+        _ = fcntl(ends[0], 1031, 1 << 20)
         return (ends[0], ends[1])
     }
 
@@ -134,7 +152,7 @@ struct MigrationStream: Sendable {
 }
 
 /// Runs a closure on a thread of its own, where writing to a closed pipe is an error and not a signal.
-private final class Pump: @unchecked Sendable {
+final class Pump: @unchecked Sendable {
     private let done = DispatchSemaphore(value: 0)
     /// Written before `done` is signalled, read after waiting for it.
     private var failure: (any Error)?
@@ -152,6 +170,7 @@ private final class Pump: @unchecked Sendable {
 
     func wait() throws {
         done.wait()
+        done.signal()
         if let failure { throw failure }
     }
 }

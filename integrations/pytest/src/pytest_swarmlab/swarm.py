@@ -65,9 +65,9 @@ class Swarm:
         self._refresh()
         if with_checkpoint:
             try:
-                self.lab("checkpoint", "--when-idle", FRESH)
+                self.lab("checkpoint", "--when-idle", "--with-memory", FRESH)
             except CommandFailed:
-                return  # light machines have no checkpoints
+                return  # a rewind of light machines would end what the steps have started
             self.can_reset = True
 
     def reset(self) -> None:

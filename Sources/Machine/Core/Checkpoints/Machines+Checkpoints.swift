@@ -41,15 +41,16 @@ extension Machines {
         for name in names { log("Machine \"\(name)\" was resumed.") }
     }
 
-    /// Saves memory, devices and disks of machines as of one instant. Running machines continue to run. Of those that are off, only the
-    /// disk is saved.
+    /// Saves memory, devices and disks of machines as of one instant. Running machines continue to run. Of those that are off, and of
+    /// light machines, only the files are saved.
     ///
     /// - Throws: `MachineError.failed` if a machine is suspended, or already has a checkpoint of this name. Nothing has changed then.
     public func checkpoint(_ checkpoint: String, of names: [String], log: @escaping Log) async throws {
-        guard MachineName.isValid(checkpoint.replacing("_", with: "-")), Int(checkpoint) == nil else {
+        guard Self.isCheckpointName(checkpoint) else {
             throw MachineError.failed(
                 "invalid checkpoint name \"\(checkpoint)\": use letters, digits, \"-\", \"_\" and \".\", but not only digits")
         }
+        if let light = try lightCheckpoint(checkpoint, of: names) { return try await light.create() }
         let drivers = try drivers(names)
         try await each(drivers) { driver, connection in
             if try DiskPool.ensure(connection, refreshed: true).checkpoint(checkpoint, of: driver.domainName) != nil {
@@ -60,29 +61,29 @@ extension Machines {
         for driver in drivers {
             if try await driver.state() == .stopped { stopped.append(driver) } else { running.append(driver) }
         }
-        try await checkRoom(for: running)
+        // The new layers. If the memory does not fit, its copy fails while the machines run.
+        try await host.perform { try DiskPool.ensure($0).checkRoom(1 << 28) }
         // Check first, so that the clean-up below never resumes a machine that the user has paused.
         try await each(running) { try $0.requireRunningDomain($1) }
         do {
             for driver in running { log("Saving \"\(driver.name)\"...") }
             await prepareRefresh(running)
-            if try await !LiveCheckpoint(name: checkpoint, machines: running).create() {
-                try await each(running) { driver, connection in
-                    try driver.resume(connection)
-                    try driver.removeCheckpoint(checkpoint, connection)
-                }
-                try await pauseAll(running)
-                try await each(running) { try $0.checkpoint(checkpoint, $1) }
-            }
             try await each(stopped) { try $0.checkpointStopped(checkpoint, $1) }
+            if running.allSatisfy({ TemplateBuilder.isPossible(uri: $0.host.uri) }) {
+                try await LiveCheckpoint(name: checkpoint, machines: running).create { try await resumeAll(running) }
+            } else {
+                // QEMU on another host cannot write to a pipe of this one.
+                try await pauseAll(running)
+                try await each(running) { try $0.snapshot(as: checkpoint, $1) }
+                try await resumeAll(running)
+            }
         } catch {
             await Task {
-                try? await resumeAll(running)
                 try? await each(drivers) { try $0.removeCheckpoint(checkpoint, $1) }
+                try? await resumeAll(running)
             }.value
             throw error
         }
-        try await resumeAll(running)
     }
 
     /// Restores machines to a checkpoint, whatever state they are in, and waits until their engines answer. Machines that were off are off
@@ -91,6 +92,9 @@ extension Machines {
     /// - Parameter unresponsive: the machines whose engines did not answer at the checkpoint, and will not now.
     /// - Throws: `MachineError.failed` if a machine has no such checkpoint. Nothing has changed then.
     public func rewind(to checkpoint: String, of names: [String], unresponsive: [String] = [], log: @escaping Log) async throws {
+        if let light = try lightCheckpoint(checkpoint, of: names) {
+            return try await light.rewind(unresponsive: unresponsive, log: log)
+        }
         let drivers = try drivers(names)
         try await each(drivers) { try $0.requireCheckpoint(checkpoint, DiskPool.ensure($1, refreshed: true)) }
         for driver in drivers { try await driver.restoreNetwork() }
@@ -105,10 +109,15 @@ extension Machines {
 
     /// Removes a checkpoint from all machines that have it.
     public func removeCheckpoint(_ checkpoint: String, of names: [String], log: @escaping Log) async throws {
+        if let light = try lightCheckpoint(checkpoint, of: names) { return try await light.remove() }
         try await each(drivers(names)) { try $0.removeCheckpoint(checkpoint, $1) }
     }
 
     // MARK: - Parts
+
+    private static func isCheckpointName(_ text: String) -> Bool {
+        MachineName.isValid(text.replacing("_", with: "-")) && Int(text) == nil
+    }
 
     /// - Throws: `MachineError.failed` if a machine is not on libvirt. Other drivers do not support these operations.
     private func drivers(_ names: [String]) throws -> [LibvirtDriver] {
@@ -120,17 +129,19 @@ extension Machines {
             }
             guard !configuration.driver.isContainer else {
                 throw MachineError.failed(
-                    "\"\(name)\" is a container, whose memory cannot be saved: create it without --light for suspension and checkpoints"
+                    "\"\(name)\" is a container, whose memory cannot be saved: create it without --light to suspend it, or to save it with virtual machines"
                 )
             }
             return libvirtDriver(configuration.driver)
         }
     }
 
-    /// Checks that the storage pool has room for the memory of all machines.
-    private func checkRoom(for drivers: [LibvirtDriver]) async throws {
-        let mebibytes = drivers.reduce(0) { $0 + ($1.configuration.memory ?? 1024) }
-        try await host.perform { try DiskPool.ensure($0).checkRoom(UInt64(mebibytes) << 20) }
+    /// Returns nil unless all machines are light ones.
+    private func lightCheckpoint(_ name: String, of names: [String]) throws -> LightCheckpoint? {
+        guard Self.isCheckpointName(name) else { return nil }
+        let machines = try names.map(machine)
+        let isLight = !machines.isEmpty && machines.allSatisfy(\.configuration.driver.isContainer)
+        return isLight ? LightCheckpoint(name: name, machines: machines, host: containerHost) : nil
     }
 
     private func prepareRefresh(_ drivers: [LibvirtDriver]) async {

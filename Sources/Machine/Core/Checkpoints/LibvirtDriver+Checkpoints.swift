@@ -1,5 +1,6 @@
 import Foundation
 import Libvirt
+import Migration
 
 /// Suspension and checkpoints of one machine. `Machines` combines these steps for several machines at one instant. Methods that
 /// are not `async` block.
@@ -16,8 +17,8 @@ extension LibvirtDriver {
     private func frozenLayer(
         of disk: MachineDisk, in checkpoint: DiskPool.Checkpoint, _ connection: Connection, _ pool: DiskPool
     ) throws -> String? {
-        if checkpoint.isOff { return try pool.checkpoint(checkpoint.name, of: disk.name)?.volume.backingPath }
-        return DomainXML.diskPath(in: try connection.savedDomainXML(in: checkpoint.volume.path), target: disk.target)
+        if checkpoint.kind == .off { return try pool.checkpoint(checkpoint.name, of: disk.name)?.volume.backingPath }
+        return DomainXML.diskPath(in: try checkpoint.xml(connection), target: disk.target)
     }
 
     @discardableResult
@@ -30,10 +31,20 @@ extension LibvirtDriver {
 
     func pause(_ connection: Connection) throws { try requireRunningDomain(connection).suspend() }
 
+    /// QEMU pauses a machine by itself when a copy of its memory is complete.
+    func pauseUnlessPaused(_ connection: Connection) throws {
+        let domain = try requireDomain(connection)
+        if try domain.state().state == .running { try domain.suspend() }
+    }
+
     /// Resumes the machine if it is paused.
     func resume(_ connection: Connection) throws {
         guard let domain = try domain(connection), try domain.state().state == .paused else { return }
-        try domain.resume()
+        do { try domain.resume() } catch {
+            // A killed checkpoint holds the machine.
+            try MemoryCopy.end(in: domain)
+            try domain.resume()
+        }
     }
 
     /// Saves the memory to disk and stops the machine. Its next start continues from there.
@@ -49,16 +60,44 @@ extension LibvirtDriver {
         try domain.start(paused: true)
     }
 
-    /// Saves the memory of a machine next to its disk, and adds a new layer to each disk.
+    /// The file with the changed memory of a checkpoint.
+    private func memoryFile(of checkpoint: String) -> URL {
+        store.folder(of: name).appending(path: "checkpoints/\(checkpoint).memory")
+    }
+
+    func beginCopy(for checkpoint: String, _ connection: Connection) throws -> MemoryCopy {
+        let domain = try requireDomain(connection)
+        let (xml, pool) = (try domain.xml(), try DiskPool.ensure(connection))
+        guard let bytes = DomainXML.memoryBytes(in: xml) else {
+            throw MachineError.failed("libvirt does not tell the memory of \"\(name)\"")
+        }
+        // A machine that has booted since it was forked begins with zeros.
+        let template = DomainXML.hasMemoryFile(xml) ? configuration.template : nil
+        let base = try template.map { try pool.pageDigests(ofTemplate: $0) } ?? PageDigests()
+        return try MemoryCopy(of: domain, base: base, memoryBytes: bytes, to: memoryFile(of: checkpoint))
+    }
+
+    /// Completes a checkpoint whose memory is saved.
     ///
-    /// - Parameter live: copies the memory of a running machine before it pauses.
-    func checkpoint(_ checkpoint: String, live: Bool = false, _ connection: Connection) throws {
-        let pool = try DiskPool.ensure(connection, refreshed: true)
+    /// - Parameter xml: the domain at that instant.
+    func record(_ checkpoint: String, xml: String, _ connection: Connection) throws {
+        let file = memoryFile(of: checkpoint).appendingPathExtension("xml")
+        defer { try? FileManager.default.removeItem(at: file) }
+        try Data(DomainXML.waitingForState(xml).utf8).writePrivately(to: file)
+        try DiskPool.ensure(connection).pool.upload(
+            file, as: DiskPool.checkpointName(checkpoint, .changes, of: domainName), mode: "0600")
+    }
+
+    /// Adds a new layer to each disk of a paused machine.
+    ///
+    /// - Parameter checkpoint: also lets libvirt save the whole memory, as this checkpoint.
+    func snapshot(as checkpoint: String? = nil, _ connection: Connection) throws {
+        let pool = try DiskPool.ensure(connection)
         let domain = try requireDomain(connection)
         guard let folder = try pool.pool.targetPath else {
             throw MachineError.failed("the storage pool \"\(DiskPool.name)\" is not a folder, which checkpoints require")
         }
-        let memory = "\(folder)/\(DiskPool.checkpointName(checkpoint, of: domainName))"
+        let memory = checkpoint.map { XMLText.escape("\(folder)/\(DiskPool.checkpointName($0, .whole, of: domainName))") }
         let layers = try disks.map { disk in
             let layer = XMLText.escape("\(folder)/\(try pool.nextLayerName(of: disk.name))")
             return
@@ -67,11 +106,10 @@ extension LibvirtDriver {
         try domain.snapshotExternally(
             xml: """
                 <domainsnapshot>
-                  <memory snapshot='external' file='\(XMLText.escape(memory))'/>
+                  \(memory.map { "<memory snapshot='external' file='\($0)'/>" } ?? "<memory snapshot='no'/>")
                   <disks>\(layers.joined())</disks>
                 </domainsnapshot>
-                """, live: live)
-        try DiskPool.refresh(pool.pool)
+                """, diskOnly: memory == nil)
     }
 
     /// Freezes the disks of a machine that is off, and adds new layers.
@@ -110,10 +148,18 @@ extension LibvirtDriver {
             // The next boot must use the new layers, too.
             _ = try connection.defineDomain(xml: withNewLayers(domain.xml(inactive: true)))
         }
-        if !saved.isOff {
-            let memory = try saved.volume.path
-            let definition = withNewLayers(try connection.savedDomainXML(in: memory))
-            try connection.restoreDomainPaused(from: memory, xml: DomainXML.withoutMemoryFile(definition))
+        switch saved.kind {
+        case .off: break
+        case .whole:
+            let definition = DomainXML.withoutMemoryFile(withNewLayers(try saved.xml(connection)))
+            try connection.restoreDomainPaused(from: saved.volume.path, xml: definition)
+        case .changes:
+            let memory = try FileHandle(forReadingFrom: memoryFile(of: checkpoint))
+            let domain = try connection.createDomain(xml: withNewLayers(try saved.xml(connection)), paused: true)
+            do { try MigrationStream(domain: domain, leavesOutSharedMemory: false).load(from: memory) } catch {
+                try? domain.destroy()
+                throw error
+            }
         }
         try removeUnusedLayers(connection)
     }
@@ -122,13 +168,23 @@ extension LibvirtDriver {
     func removeCheckpoint(_ checkpoint: String, _ connection: Connection) throws {
         guard let pool = try DiskPool.find(connection) else { return }
         for disk in disks { try pool.checkpoint(checkpoint, of: disk.name)?.volume.delete() }
+        try? FileManager.default.removeItem(at: memoryFile(of: checkpoint))
+        // The process that created the checkpoint may have been killed.
+        if let domain = try domain(connection), try domain.isActive { try MemoryCopy.end(in: domain) }
         try removeUnusedLayers(connection)
     }
 
     @discardableResult
     func requireCheckpoint(_ checkpoint: String, _ pool: DiskPool) throws -> DiskPool.Checkpoint {
-        if let saved = try pool.checkpoint(checkpoint, of: domainName) { return saved }
-        throw MachineError.failed("\"\(name)\" has no checkpoint \"\(checkpoint)\"")
+        guard let saved = try pool.checkpoint(checkpoint, of: domainName) else {
+            throw MachineError.failed("\"\(name)\" has no checkpoint \"\(checkpoint)\"")
+        }
+        guard saved.kind == .changes else { return saved }
+        guard FileManager.default.fileExists(atPath: memoryFile(of: checkpoint).path) else {
+            throw MachineError.failed(
+                "\(memoryFile(of: checkpoint).path) is missing: restore that file, or remove the checkpoint")
+        }
+        return saved
     }
 
     /// Gives a resumed guest new random numbers and the time.

@@ -1,0 +1,57 @@
+import Foundation
+import Processes
+
+/// The files of light machines as of one instant. Their memory cannot be saved, so a rewind is a start after a power failure.
+///
+/// One script of the host freezes all machines, copies their files, and lets them continue. It does so even if this process is killed.
+struct LightCheckpoint: Sendable {
+    let name: String
+    let machines: [Machine]
+    /// libvirt's driver for containers.
+    let host: LibvirtHost
+
+    /// - Throws: `MachineError.failed` if a machine has a checkpoint of this name. Nothing has changed then.
+    func create() async throws {
+        var states: [String] = []
+        for machine in machines { states.append(try await machine.state() == .stopped ? "off" : "on") }
+        try await run("save", zip(states, folders()).flatMap { [$0, $1] }, doing: "saving checkpoint \"\(name)\"")
+    }
+
+    /// - Throws: `MachineError.failed` if a machine has no such checkpoint. Nothing has changed then.
+    func rewind(unresponsive: [String], log: @escaping Log) async throws {
+        let folders = try await folders()
+        // The machines keep their files until the copies are complete.
+        let states = try await run("prepare", folders, doing: "reading checkpoint \"\(name)\"").split(separator: "\n")
+        try await forEach(machines) { if try await $0.state() != .stopped { try await $0.kill { _ in } } }
+        try await run("restore", folders, doing: "restoring checkpoint \"\(name)\"")
+        try await forEach(zip(machines, states).filter { $0.1 == "on" }.map(\.0)) { machine in
+            log("Rewinding \"\(machine.name)\"...")
+            if unresponsive.contains(machine.name) {
+                try await machine.driver.start { _ in }
+            } else {
+                try await machine.start { _ in }
+            }
+        }
+    }
+
+    func remove() async throws { try await run("remove", folders(), doing: "removing checkpoint \"\(name)\"") }
+
+    private func folders() async throws -> [String] {
+        let drivers = machines.compactMap { $0.driver as? ContainerDriver }
+        return try await host.perform { connection in try drivers.map { try $0.folder(connection).path } }
+    }
+
+    @discardableResult
+    private func run(_ verb: String, _ arguments: [String], doing what: String) async throws -> String {
+        let script = ShellScript(PackageResources.light_checkpoint_sh).text
+        return try await HostShell(host: host).run(
+            #"exec unshare --mount sh -c "$@""#, [script, "sh", verb, name] + arguments, doing: what)
+    }
+
+    private func forEach(_ machines: [Machine], _ body: @escaping @Sendable (Machine) async throws -> Void) async throws {
+        try await withThrowingTaskGroup { group in
+            for machine in machines { group.addTask { try await body(machine) } }
+            try await group.waitForAll()
+        }
+    }
+}

@@ -4,7 +4,9 @@ INCLUDE=libvirt-daemon-driver-lxc
 
 try() {
     is_ordinary
+    run 'echo "{name: own, defaults: {role: none, create: steps}, machines: {n1: {}, n2: {}}}" >own.yaml && lab up --light own.yaml'
     serves_on_two_machines
+    prints 'Created checkpoint' 'lab checkpoint own frozen'
     prints '^web\..* / 64MiB$' 'machine ssh n2 "docker stats --no-stream --format \"{{.Name}} {{.MemUsage}}\""'
     prints '^Mem: +1024 +[1-9][0-9]+ ' 'machine ssh n2 free -m'
     prints docker_gwbridge 'machine ssh n2 docker network ls'
@@ -13,6 +15,6 @@ try() {
     run 'machine kill n2'
     virsh -c lxc:///system destroy n1@alice
     eventually 30 eval '! pgrep -a "dockerd|httpd"'
-    run 'machine rm -y n1 n2'
+    run 'lab down own'
     nothing_is_left
 }

@@ -22,13 +22,11 @@ struct Host: Sendable, Equatable {
 
     /// Runs a shell command on this host and returns its result, even if it failed.
     func attempt(_ line: String, input: String? = nil) async throws -> CommandResult {
-        var command = Command("on", [name, "sh", "-c", line])
+        // Tests expect the texts of the guest image's client, whatever the version of the engine.
+        var command = Command("on", [name, "sh", "-c", "docker() { /usr/bin/docker \"$@\"; }\n\(line)"])
         command.input = input.map { Data($0.utf8) }
         command.timeout = .seconds(60)
-        var result = try await command.run()
-        // The client of Docker 28 adds this line to some errors.
-        result.standardError = Data(result.errorText.replacing(#/\nexit status 1\n$/#, with: "\n").utf8)
-        return result
+        return try await command.run()
     }
 
     /// Runs a shell command on this host and returns its output without the final newline.
@@ -57,8 +55,7 @@ struct Host: Sendable, Equatable {
     func fails(
         _ line: String, _ text: String, input: String? = nil, at location: SourceLocation = #_sourceLocation
     ) async throws {
-        // The texts are those of the guest image's client, whatever the version of the engine.
-        let result = try await attempt("PATH=/usr/bin:$PATH; \(line)", input: input)
+        let result = try await attempt(line, input: input)
         #expect(!result.succeeded, "\(name): \(line): \(result.text)", sourceLocation: location)
         let said = result.errorText.trimmingCharacters(in: .whitespacesAndNewlines)
         #expect(said == text, "\(name): \(line)", sourceLocation: location)

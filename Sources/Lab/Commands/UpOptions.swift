@@ -47,6 +47,9 @@ struct UpOptions: ParsableArguments {
         } catch { throw ValidationError("--engine-version: \(error)") }
     }
 
+    /// The archive of `--engine-version`, which another computer needs, too.
+    var files: [String?] { [engineVersion.flatMap { try? EngineSource($0).path }] }
+
     /// The only value of `--engine-version`.
     func engine() throws -> EngineSource? {
         guard try engines().count <= 1 else { throw ValidationError("--engine-version: only lab run takes several versions") }

@@ -18,6 +18,7 @@ struct BedCheckpointTests {
         try await store.create("k1")
         try await expectRewindRestoresFilesAndMemory()
         try await expectInvalidRequestsChangeNothing()
+        try await expectFullDiskLosesNothing()
         try await expectRewindFromAnyState()
         try await expectRewoundDiskSurvivesReboot()
         try await expectRemovalDeletesUnusedLayers()
@@ -51,6 +52,17 @@ struct BedCheckpointTests {
         #expect(engine == "kept")
         let errors = try await store.ssh("k1", "sudo dmesg | grep -iE 'ext4.*error|i/o error|hung task'; :")
         #expect(errors == "")
+    }
+
+    private func expectFullDiskLosesNothing() async throws {
+        let folder = store.machines.store.folder(of: "k1").appending(path: "checkpoints").path
+        let sizes = try await store.inShell("du -m \(folder)/first.memory | cut -f1").text
+        #expect(Int(sizes.dropLast()).map { $0 < 150 } == true, "the checkpoint has more than the changes: \(sizes) MB")
+        #expect(try await store.inShell("mount -t tmpfs -o size=1m full \(folder)").succeeded)
+        let error = await #expect(throws: MachineError.self) { try await checkpoint("third") }
+        #expect(try await store.inShell("ls \(folder); umount \(folder)").text == "")
+        #expect(error?.description.contains("No space left on device") == true, "\(String(describing: error))")
+        #expect(try await files() == ["/dev/shm/one", "one"])
     }
 
     private func expectInvalidRequestsChangeNothing() async throws {

@@ -36,6 +36,19 @@ def test_an_upgrade_keeps_the_swarm_and_a_broken_engine_is_taken_back(server: in
     assert on("n1", "ls /usr/local/lib/docker-engine").split() == ["current", "debian"]
 
 
+def test_packages_are_an_engine_with_the_containerd_store() -> None:
+    sh("""mkdir -p packages tree/DEBIAN tree/usr/bin; tar -xf $(machine image engine 28) -C tree/usr/bin --strip-components 1
+        printf 'Package: docker-ce\\nVersion: 28\\nArchitecture: all\\nMaintainer: none\\nDescription: none\\n' >tree/DEBIAN/control
+        dpkg-deb -Znone --build tree packages/docker-ce.deb""")
+    sh("machine create --engine-version packages --engine-opt feature=containerd-snapshotter n1")
+    assert on("n1", "docker info --format '{{.Driver}}'") == "overlayfs"
+    on("n1", "docker swarm init; docker network create --driver overlay --attachable shared")
+    on("n1", "docker service create --quiet --name web --network shared whoami; docker run --detach --name box --init busybox sleep 1000")
+    # This engine asks the node's name servers from the node's namespace.
+    assert "Hostname" in on("n1", "docker network connect shared box; docker exec box wget -qO- web")
+    on("n1", "docker exec box nslookup -type=a n1; docker network disconnect shared box; docker exec box nslookup -type=a n1")
+
+
 @pytest.mark.parametrize(
     ("prepare", "source", "message"),
     [

@@ -34,7 +34,7 @@ struct Try: LabVerb {
     var files: [String]
 
     var remote: RemoteUse {
-        .init(lab: nil, placement: prints ? .here : .trying(files), reads: files, writes: [], relay: .output)
+        .init(lab: nil, placement: prints ? .here : .trying(files), reads: files + up.files, writes: [], relay: .output)
     }
 
     func validate() throws {

@@ -13,7 +13,7 @@ struct Up: LabVerb {
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
-    var remote: RemoteUse { .init(lab: lab, placement: .creating, reads: [], writes: [], relay: .output) }
+    var remote: RemoteUse { .init(lab: lab, placement: .creating, reads: up.files, writes: [], relay: .output) }
 
     func run() async throws {
         try await options.withLockedLab(lab, up: up) { workspace, progress in

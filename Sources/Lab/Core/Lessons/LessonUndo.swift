@@ -46,7 +46,7 @@ package struct LessonUndo {
         return true
     }
 
-    /// Keeps the first checkpoint of a lesson and the two newest, because each takes as much room as the machines' memory.
+    /// Keeps the first checkpoint of a lesson and the two newest, because each takes room on the disk.
     func removeOldCheckpoints() async throws {
         let checkpoints = LabCheckpoints(lab)
         let own = try checkpoints.all().filter { Names.isStepCheckpoint($0.name) }

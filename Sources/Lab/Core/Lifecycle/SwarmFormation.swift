@@ -95,18 +95,22 @@ struct SwarmFormation: Sendable {
 
     private func inspectMembers() async throws -> [Member] {
         let machines = try await lab.fleet.machines()
-        var members: [Member] = []
-        for wanted in lab.topology.members {
-            guard let machine = machines.first(where: { $0.name == wanted.name }), let address = machine.address else {
-                throw LabError(
-                    "machine \"\(wanted.name)\" has no address, so it cannot join a swarm; see docker-machine status \(wanted.name)"
-                )
+        // An emulated machine needs a second for its first answer.
+        let found = try await withThrowingTaskGroup(of: Member.self) { group in
+            for wanted in lab.topology.members {
+                guard let machine = machines.first(where: { $0.name == wanted.name }), let address = machine.address else {
+                    throw LabError(
+                        "machine \"\(wanted.name)\" has no address, so it cannot join a swarm; see docker-machine status \(wanted.name)"
+                    )
+                }
+                group.addTask {
+                    let control = try await lab.fleet.swarm(of: wanted.name)
+                    return Member(machine: wanted, address: address, control: control, info: try await settledInfo(control, wanted.name))
+                }
             }
-            let control = try await lab.fleet.swarm(of: wanted.name)
-            members.append(
-                Member(machine: wanted, address: address, control: control, info: try await settledInfo(control, wanted.name)))
+            return try await group.reduce(into: [:]) { $0[$1.machine.name] = $1 }
         }
-        return members
+        return lab.topology.members.compactMap { found[$0.name] }
     }
 
     /// Waits until an engine that has just started knows its swarm state.

@@ -11,7 +11,7 @@ saved=$checkpoint/files
 shift 2
 fail() { echo "$*" >&2; exit 1; }
 
-# Layers of images and engines never change, so copies share their files.
+# Layers of images and engines never change, so copies share their files. The logs of a swarm's store are 128 MB of mostly zeros.
 copy() { # FROM TO
     rm -rf "$2"
     mkdir -p "$2"
@@ -21,9 +21,10 @@ copy() { # FROM TO
     [ ! -d root/usr/local/lib/docker-engine ] || echo root/usr/local/lib/docker-engine >>"$2/shared"
     {
         tar -c --xattrs --xattrs-include='*' --sparse --format=posix --warning=none --anchored --no-wildcards --exclude-from="$2/shared" \
-            root docker containerd || : >"$2/failed"
+            --exclude=root/var/lib/swarmd --exclude=docker/swarm root docker containerd || : >"$2/failed"
     } | tar -x -p --xattrs --xattrs-include='*' --numeric-owner --warning=none -C "$2"
     [ ! -e "$2/failed" ]
+    for path in root/var/lib/swarmd docker/swarm; do [ ! -e $path ] || cp -a --sparse=always $path "$2/$path"; done
     while read -r path; do [ ! -e "$path" ] || cp -a --link "$path" "$2/$path"; done <"$2/shared"
 }
 
@@ -32,7 +33,7 @@ each() { # FUNCTION
     pids='' status=0
     for folder in $folders; do
         "$1" "$folder" &
-        pids="$pids $!"
+        pids=$pids$IFS$!
     done
     for pid in $pids; do wait "$pid" || status=1; done
     return $status

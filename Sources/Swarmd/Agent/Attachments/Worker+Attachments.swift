@@ -117,7 +117,9 @@ extension Worker {
             for attachment in attachments(of: found.id) { endpoints += try await networks.endpoints(of: attachment.task) ?? [] }
             let redirection = NameRedirection(
                 namespace: namespace, configured: (found.host?.nameservers ?? []).compactMap { IPv4Address($0) },
-                endpoints: endpoints, left: left, upstreams: ResolverFile.remoteServers())
+                endpoints: endpoints, left: left, upstreams: ResolverFile.remoteServers(),
+                needsEngine: (found.networkSettings?.networks ?? [:]).keys.count { $0 != "bridge" }
+                    > endpoints.count { $0.address != nil })
             if left != nil || !redirection.table.isEmpty { try await networks.redirectNames(redirection) }
         } catch {
             logger.warning("a container may find no services", metadata: ["container": "\(found.id)", "error": "\(error)"])

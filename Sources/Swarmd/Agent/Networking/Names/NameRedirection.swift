@@ -4,10 +4,12 @@ import NFTables
 /// Directs the DNS queries of a running container that was created with other DNS servers than the one it needs now.
 ///
 /// The engine cannot change a container's servers. Its resolver asks them from the container's network namespace, so a rule there
-/// changes the destination.
+/// changes the destination. Since version 28, it asks the node's servers from the node's namespace. So a container that needs no names of
+/// the engine bypasses that resolver.
 public struct NameRedirection: Sendable, Equatable {
     /// The file of the container's network namespace.
     private let namespace: String
+    private var bypassesEngine = false
     private(set) var table = Table(family: "ip", name: BalancingRules.none.name)
 
     /// - Parameters:
@@ -15,14 +17,19 @@ public struct NameRedirection: Sendable, Equatable {
     ///   - endpoints: its addresses in swarm networks.
     ///   - left: the resolver of a network that it has just left.
     ///   - upstreams: the node's DNS servers.
+    ///   - needsEngine: true if the container is in a local network with names.
     init(
-        namespace: String, configured: [IPv4Address], endpoints: [ContainerEndpoint], left: IPv4Address?, upstreams: [IPv4Address]
+        namespace: String, configured: [IPv4Address], endpoints: [ContainerEndpoint], left: IPv4Address?,
+        upstreams: [IPv4Address],
+        needsEngine: Bool
     ) {
         self.namespace = namespace
         guard !endpoints.contains(where: { $0.resolver.map(configured.contains) == true }) else { return }
         let resolver = endpoints.lazy.compactMap(\.resolver).first
         let hasLostServer = left.map(configured.contains) == true
-        let servers: [FilterText] = (configured.isEmpty ? upstreams : configured).map { "\($0)" }
+        bypassesEngine = resolver != nil && configured.isEmpty && !needsEngine
+        let servers: [FilterText] =
+            bypassesEngine ? ["127.0.0.11"] : (configured.isEmpty ? upstreams : configured).map { "\($0)" }
         guard let target = resolver ?? (hasLostServer ? upstreams.first : nil), !servers.isEmpty else { return }
         let query: FilterText = "meta l4proto { tcp, udp } th dport 53"
         table.chains = [
@@ -34,5 +41,10 @@ public struct NameRedirection: Sendable, Equatable {
         ]
     }
 
-    func apply() async throws { try await NFTCommand(FilterProgram(["nsenter", "--net=\(namespace)", "nft"])).put(table) }
+    func apply() async throws {
+        // Queries to the engine's resolver come from the loopback address, which the kernel would not route.
+        let routing =
+            bypassesEngine ? ["sh", "-c", #"echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet && exec "$@""#, "sh"] : []
+        try await NFTCommand(FilterProgram(["nsenter", "--net=\(namespace)"] + routing + ["nft"])).put(table)
+    }
 }

@@ -7,7 +7,9 @@ from contextlib import contextmanager
 
 def sh(script: str, fails: bool = False, timeout: int = 600) -> str:
     """Runs a shell script, and returns its output and errors."""
-    result = subprocess.run(["bash", "-ec", script], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=timeout, check=False)
+    result = subprocess.run(
+        ["bash", "-ec", script], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=timeout, check=False
+    )
     assert (result.returncode != 0) == fails, f"{script}: exit status {result.returncode}\n{result.stdout}"
     return result.stdout.strip()
 

@@ -18,7 +18,9 @@ def project(monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     sh("[ ! -e lab.yaml ] || lab down lab.yaml || :; machine ls -q | xargs -r machine rm -y")
     # In a terminal, virsh would start polkit's agent, which complains.
     virsh = "setsid --wait virsh -q"
-    assert sh(f"{virsh} list --all; {virsh} -c lxc:///system list --all; {virsh} net-list --all; pgrep -af 'machine .* [s]hare ' || :") == ""
+    assert (
+        sh(f"{virsh} list --all; {virsh} -c lxc:///system list --all; {virsh} net-list --all; pgrep -af 'machine .* [s]hare ' || :") == ""
+    )
 
 
 @pytest.fixture

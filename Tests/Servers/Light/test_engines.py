@@ -58,8 +58,7 @@ def test_packages_are_an_engine_with_the_containerd_store() -> None:
         ("mkdir docker; cp /usr/bin/true docker/docker; tar -czf client.tgz docker", "client.tgz", "contains no dockerd"),
         # The bytes 18 and 19 of a program name its processor.
         (
-            "mkdir docker; cp /usr/bin/true docker/dockerd; printf '\\363' | dd of=docker/dockerd bs=1 seek=18 conv=notrunc;"
-            "tar -czf riscv.tgz docker",
+            "cp /usr/bin/true dockerd; printf '\\363' | dd of=dockerd bs=1 seek=18 conv=notrunc; tar -czf riscv.tgz dockerd",
             "riscv.tgz",
             "dockerd in riscv.tgz is not a program for Linux on",
         ),

@@ -68,7 +68,9 @@ struct Run: LabVerb {
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
-    var remote: RemoteUse { .init(lab: lab, placement: .creating, reads: each + up.files, writes: [junit, artifacts], relay: .output) }
+    var remote: RemoteUse {
+        .init(lab: lab, placement: .creating, reads: each + up.files, writes: [junit, artifacts], relay: .output)
+    }
 
     mutating func validate() throws {
         if let step, (try? Pattern(step)) == nil { throw ValidationError("--step: \"\(step)\" is not a regular expression") }

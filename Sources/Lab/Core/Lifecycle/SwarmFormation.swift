@@ -105,7 +105,8 @@ struct SwarmFormation: Sendable {
                 }
                 group.addTask {
                     let control = try await lab.fleet.swarm(of: wanted.name)
-                    return Member(machine: wanted, address: address, control: control, info: try await settledInfo(control, wanted.name))
+                    return Member(
+                        machine: wanted, address: address, control: control, info: try await settledInfo(control, wanted.name))
                 }
             }
             return try await group.reduce(into: [:]) { $0[$1.machine.name] = $1 }

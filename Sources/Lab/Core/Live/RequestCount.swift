@@ -1,7 +1,7 @@
 /// The requests to published ports during some work.
 struct RequestCount: Sendable, Equatable, CustomStringConvertible {
     var sent = 0
-    /// Those without an answer, or with a status of 500 or more.
+    /// The requests without an answer, or with a status of 500 or more.
     var failed = 0
 
     var description: String { "\(failed) of \(sent) requests failed" }

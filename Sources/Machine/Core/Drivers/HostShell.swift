@@ -59,7 +59,7 @@ struct HostShell: Sendable {
         }
     }
 
-    /// The domain of a container with this computer's files.
+    /// The domain of a container with this computer's files. It needs `mknod` to copy the engine's device files.
     static func xml(name: String, command: [String]) -> String {
         """
         <domain type='lxc'>
@@ -70,7 +70,7 @@ struct HostShell: Sendable {
             <init>\(XMLText.escape(command[0]))</init>
             \(command.dropFirst().map { "<initarg>\(XMLText.escape($0))</initarg>" }.joined())
           </os>
-          <features><capabilities policy='allow'/></features>
+          <features><capabilities policy='allow'><mknod state='on'/></capabilities></features>
           <devices>
             <filesystem type='mount'><source dir='/'/><target dir='/'/></filesystem>
             <console type='pty'/>

@@ -102,7 +102,8 @@ let package = Package(
         .target(
             name: "LabCommands",
             dependencies: [
-                "LabPage", "LabClasses", "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore", "Processes",
+                "LabPage", "LabClasses", "LabSurvival", "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore",
+                "Processes",
                 "SwarmlabVersion", .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ],
             path: "Sources/Lab/Commands", swiftSettings: settings),
@@ -119,6 +120,14 @@ let package = Package(
         .target(
             name: "LabClasses", dependencies: ["LabCore", "LabHosts", "LabFile", "MachineCore", "Processes"] + crypto,
             path: "Sources/Lab/Classes", resources: scripts, swiftSettings: settings),
+        // `lab try --survive`: updates and faults for a stack, with advice and reports.
+        .target(
+            name: "LabSurvival",
+            dependencies: [
+                "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore", "DockerAPI", "Processes",
+                .product(name: "NIOHTTP1", package: "swift-nio"),
+            ] + nio + tls + yaml,
+            path: "Sources/Lab/Survival", resources: scripts, swiftSettings: settings),
         // Labs on machines: their life cycle, steps, faults, checkpoints and lessons.
         .target(
             name: "LabCore",

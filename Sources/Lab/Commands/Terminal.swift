@@ -23,7 +23,11 @@ enum Terminal {
     static func write(_ text: String, to stream: CommandContext.Stream) { CommandContext.current.write(stream, Data(text.utf8)) }
 
     /// Prints a text without control characters, which could come from a machine.
-    static func print(_ text: String) { write(inert(text.printable) + "\n", to: .output) }
+    static func print(_ text: String) { print(text, to: .output) }
+
+    static func print(_ text: String, to stream: CommandContext.Stream) {
+        write(inert(text.printable) + "\n", to: stream)
+    }
 
     static func printError(_ text: String) { write(inert("lab: \(text.printable)\n"), to: .errors) }
 

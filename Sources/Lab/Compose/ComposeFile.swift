@@ -7,6 +7,7 @@ struct ComposeFile {
     private(set) var root = ComposeValue.null
     /// The keys with the tag `!reset` or `!override`, whose values in earlier files do not count.
     private(set) var resets: [[String]] = []
+    private(set) var places: ServicePlaces = [:]
     private(set) var variables: ComposeVariables
     private let url: URL
 
@@ -62,8 +63,12 @@ struct ComposeFile {
                 values.merge(try value(of: part, at: path).dictionary) { first, _ in first }
             }
         }
-        for (key, node) in pairs {
-            guard let key = key.string, key != "<<" else { continue }
+        for (keyNode, node) in pairs {
+            guard let key = keyNode.string, key != "<<" else { continue }
+            if path.first == "services", let line = keyNode.mark?.line {
+                let keys = path.dropFirst() + [key]
+                places[keys[keys.startIndex], default: [:]][Array(keys.dropFirst())] = ComposePlace(file: url, line: line)
+            }
             let tag = node.tag.description
             if tag == "!reset" || tag == "!override" { resets.append(path + [key]) }
             values[key] = tag == "!reset" ? nil : try value(of: node, at: path + [key])

@@ -10,6 +10,8 @@ struct ComposeProject {
     private(set) var root = ComposeValue.null
     /// Variables without a value, and services that are left out.
     private(set) var remarks: Set<String> = []
+    /// The lines that count in the end: those of the last file that has a key.
+    private(set) var places: ServicePlaces = [:]
     private var profiles: [String]
     private var disabled: Set<String> = []
     private var filesRead = 0
@@ -64,7 +66,7 @@ struct ComposeProject {
             part.root["include"] = nil
             bases = [:]
             if case .mapping(var services) = part.root["services"] {
-                for name in services.keys.sorted() { services[name] = try service(name, of: part, variables, depth: 0) }
+                for name in services.keys.sorted() { services[name] = try service(name, of: part, as: name, variables, depth: 0) }
                 part.root["services"] = .mapping(services)
             }
             all = ComposeMerge.merge(all, part.root, resets: part.resets)
@@ -93,6 +95,7 @@ struct ComposeProject {
         var url: URL
         var root: ComposeValue
         var resets: [[String]]
+        var places: ServicePlaces
     }
 
     private mutating func read(_ url: URL, in folder: URL, _ variables: ComposeVariables) throws -> [Part] {
@@ -103,7 +106,7 @@ struct ComposeProject {
         let syntax = ComposeLongSyntax(folder: folder, workingFolder: variables.values["PWD"])
         return try ComposeFile.documents(of: url, variables: variables).map { file in
             remarks.formUnion(file.variables.missing.map { "The variable \($0) is not set, so it is empty" })
-            return Part(url: url, root: syntax(file.root), resets: file.resets)
+            return Part(url: url, root: syntax(file.root), resets: file.resets, places: file.places)
         }
     }
 
@@ -112,7 +115,8 @@ struct ComposeProject {
         if let known = bases[url.path] { return known }
         let parts = try read(url, in: url.deletingLastPathComponent(), variables)
         let root = parts.reduce(ComposeValue.null) { ComposeMerge.merge($0, $1.root, resets: $1.resets) }
-        let part = Part(url: url, root: root, resets: parts.flatMap(\.resets))
+        let places = parts.reduce(ServicePlaces()) { $0.merging($1.places) { $0.merging($1) { $1 } } }
+        let part = Part(url: url, root: root, resets: parts.flatMap(\.resets), places: places)
         bases[url.path] = part
         return part
     }
@@ -130,8 +134,17 @@ struct ComposeProject {
     }
 
     /// Returns a service together with those that it extends.
-    private mutating func service(_ name: String, of part: Part, _ variables: ComposeVariables, depth: Int) throws -> ComposeValue
-    {
+    ///
+    /// - Parameter heir: the service of the project that gets its keys.
+    private mutating func service(
+        _ name: String, of part: Part, as heir: String, _ variables: ComposeVariables, depth: Int
+    ) throws -> ComposeValue {
+        // A later file that only adds keys does not define the service.
+        let definition = places[heir]?[[]]
+        defer {
+            places[heir, default: [:]].merge(part.places[name] ?? [:]) { $1 }
+            if let definition { places[heir]?[[]] = definition }
+        }
         guard var own = part.root["services", name] else {
             throw LabError("\(part.url.path) has no service \"\(name)\" to extend")
         }
@@ -140,7 +153,7 @@ struct ComposeProject {
         own["extends"] = nil
         let file = reference["file"]?.string.map { URL(filePath: $0) }
         let other = try file.map { try self.base($0, variables) } ?? part
-        let base = try service(reference["service"]?.string ?? "", of: other, variables, depth: depth + 1)
+        let base = try service(reference["service"]?.string ?? "", of: other, as: heir, variables, depth: depth + 1)
         let resets = part.resets.filter { $0.starts(with: ["services", name]) }.map { Array($0.dropFirst(2)) }
         return ComposeMerge.merge(base, own, resets: resets)
     }

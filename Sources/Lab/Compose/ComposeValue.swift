@@ -1,7 +1,8 @@
+import Foundation
 import Yams
 
 /// A value in a Compose file.
-enum ComposeValue: Sendable, Equatable {
+package enum ComposeValue: Sendable, Hashable {
     case null
     case text(String)
     /// A number or a truth value as the file spells it, because `0440` and `1.10` are not `440` and `1.1`.
@@ -9,7 +10,7 @@ enum ComposeValue: Sendable, Equatable {
     case list([ComposeValue])
     case mapping([String: ComposeValue])
 
-    var string: String? {
+    package var string: String? {
         switch self {
         case .text(let text), .literal(let text): text
         default: nil
@@ -18,10 +19,10 @@ enum ComposeValue: Sendable, Equatable {
 
     var asText: ComposeValue { string.map(Self.text) ?? self }
     var asLiteral: ComposeValue { string.map(Self.literal) ?? self }
-    var isFalse: Bool { ["false", "no", "n", "off"].contains(string?.lowercased()) }
+    package var isFalse: Bool { ["false", "no", "n", "off"].contains(string?.lowercased()) }
 
     /// The entries of a list. Compose accepts a single value for a list of one.
-    var items: [ComposeValue] {
+    package var items: [ComposeValue] {
         switch self {
         case .null: []
         case .list(let items): items
@@ -30,11 +31,11 @@ enum ComposeValue: Sendable, Equatable {
     }
 
     /// The entries of a mapping, ordered by key.
-    var entries: [(key: String, value: ComposeValue)] { dictionary.sorted { $0.key < $1.key } }
+    package var entries: [(key: String, value: ComposeValue)] { dictionary.sorted { $0.key < $1.key } }
 
     var dictionary: [String: ComposeValue] { if case .mapping(let values) = self { values } else { [:] } }
 
-    subscript(keys: String...) -> ComposeValue? {
+    package subscript(keys: String...) -> ComposeValue? {
         get { self[path: keys[...]] }
         set { self[path: keys[...]] = newValue }
     }
@@ -75,14 +76,27 @@ enum ComposeValue: Sendable, Equatable {
         return self != before
     }
 
+    /// The value at nested keys such as `deploy.replicas`.
+    package subscript(at keys: String) -> ComposeValue? {
+        get { self[path: keys.components(separatedBy: ".")[...]] }
+        set { self[path: keys.components(separatedBy: ".")[...]] = newValue }
+    }
+
     /// The value as YAML, with texts in which Docker finds no variables.
-    var node: Node {
-        switch self {
+    var node: Node { node(quotesWords: true) }
+
+    /// - Parameter quotesWords: false leaves out the quotes around texts that every version of YAML reads as texts.
+    func node(quotesWords: Bool) -> Node {
+        func scalar(_ text: String) -> Node {
+            let isWord = !quotesWords && text.wholeMatch(of: #/(?!(?i)(true|false|null|yes|off)$)[A-Za-z][\w-]{2,}/#) != nil
+            return Node(text, Tag(.str), isWord ? .plain : .doubleQuoted)
+        }
+        return switch self {
         case .null: Node("null", .implicit, .plain)
-        case .text(let text): Node(text.replacing("$", with: "$$"), Tag(.str), .doubleQuoted)
+        case .text(let text): scalar(text.replacing("$", with: "$$"))
         case .literal(let text): Node(text, .implicit, .plain)
-        case .list(let items): Node(items.map(\.node))
-        case .mapping: Node(entries.map { (Node($0.key, Tag(.str), .doubleQuoted), $0.value.node) })
+        case .list(let items): Node(items.map { $0.node(quotesWords: quotesWords) })
+        case .mapping: Node(entries.map { (scalar($0.key), $0.value.node(quotesWords: quotesWords)) })
         }
     }
 }

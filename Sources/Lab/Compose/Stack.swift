@@ -12,7 +12,10 @@ public struct Stack: Sendable {
     /// The contents of configs and secrets, by the names of their files beside the stack file.
     package private(set) var attachments: [String: Data] = [:]
     package private(set) var original: Original
+    /// The key `version`, which `docker stack deploy` wants to be the same in all files.
+    package let version: String?
     private(set) var root: ComposeValue
+    private let places: ServicePlaces
     /// The paths on this computer of those ``attachments`` that are files.
     private var attachmentPaths: [String: String] = [:]
 
@@ -65,6 +68,7 @@ public struct Stack: Sendable {
         let used = Set(texts.flatMap { $0.matches(of: #/\$\{?([A-Za-z_][A-Za-z0-9_]*)/#).map { String($0.1) } })
         original = Original(texts: texts, variables: environment.filter { used.contains($0.key) })
         conversionRemarks = project.remarks.sorted()
+        (version, places) = (project.root["version"]?.string, project.places)
         // Without a version, the newest schema counts.
         root = .mapping(project.root.dictionary.filter { !["name", "version", "models"].contains($0.key) && $0.value != .null })
         guard !services.isEmpty else {
@@ -107,7 +111,20 @@ public struct Stack: Sendable {
         }
     }
 
-    private var services: [(key: String, value: ComposeValue)] { root["services"]?.entries ?? [] }
+    /// The converted services, in the order of their names.
+    package var services: [(key: String, value: ComposeValue)] { root["services"]?.entries ?? [] }
+
+    /// Returns the line of a service's key, such as `deploy.replicas`. For a missing key, it is that of the nearest one around it.
+    package func place(of key: String, in service: String) -> ComposePlace? {
+        let keys = key.components(separatedBy: ".")
+        return (0...keys.count).reversed().lazy.map { keys.prefix($0) }
+            .filter { root[path: ["services", service] + $0] != nil }.compactMap { places[service]?[Array($0)] }.first
+    }
+
+    /// Adds settings as a further file does.
+    package mutating func apply(_ override: StackOverride) {
+        root = ComposeMerge.merge(root, override.root, resets: override.resets)
+    }
 
     /// Keeps the swarm from repeating services for whose end others wait, such as the migration of a database.
     private mutating func letPreparationsEnd() {

@@ -2,6 +2,8 @@ import ArgumentParser
 import Foundation
 import LabCompose
 import LabCore
+import LabFile
+import LabSurvival
 import MachineCore
 
 struct Try: LabVerb {
@@ -10,10 +12,14 @@ struct Try: LabVerb {
         discussion: """
             Creates a manager and two workers, loads the images that are on this computer, deploys the file as a stack, and removes \
             everything afterwards. Exit status: 0 if all services run, 1 if not, 2 if the file cannot be deployed.
+
+            With --survive, the swarm has three managers, and the exit status is also 1 if a service never comes back, loses its data, \
+            or exceeds --max-outage.
             """)
 
     @OptionGroup var options: LabOptions
     @OptionGroup var up: UpOptions
+    @OptionGroup(title: "Survival") var survival: SurviveOptions
 
     @Flag(help: "Leave the swarm up.")
     var keep = false
@@ -21,25 +27,30 @@ struct Try: LabVerb {
     @Flag(name: .customLong("print"), help: "Only print the converted stack file.")
     var prints = false
 
-    @Option(help: "Number of managers.")
-    var managers = 1
+    @Option(help: "Number of managers. (default: 1; with --survive 3)")
+    var managers: Int?
 
-    @Option(help: "Number of workers.")
-    var workers = 2
+    @Option(help: "Number of workers. (default: 2; with --survive only if a service needs them)")
+    var workers: Int?
 
-    @Option(help: ArgumentHelp("Time limit for the services to start. (default: 5m)", valueName: "time"))
+    @Option(help: ArgumentHelp("Time limit for the services to start, or to come back. (default: 5m)", valueName: "time"))
     var timeout: TimeArgument?
 
     @Argument(help: "Compose files; later ones override earlier ones.", completion: .file(extensions: ["yaml", "yml"]))
     var files: [String]
 
     var remote: RemoteUse {
-        .init(lab: nil, placement: prints ? .here : .trying(files), reads: files + up.files, writes: [], relay: .output)
+        .init(
+            lab: nil, placement: prints ? .here : .trying(files), reads: files + up.files, writes: survival.writes, relay: .output
+        )
     }
 
     func validate() throws {
-        guard (1...9).contains(managers), (0...50).contains(workers) else {
+        guard (1...9).contains(managers ?? 1), (0...50).contains(workers ?? 0) else {
             throw ValidationError("A swarm for a trial has 1 to 9 managers and up to 50 workers")
+        }
+        if survival.survive, keep || prints || up.keepOnFailure {
+            throw ValidationError("--survive keeps no swarm and prints no file; the lab files that it writes can keep theirs")
         }
     }
 
@@ -53,13 +64,16 @@ struct Try: LabVerb {
             for remark in stack.remarks { Terminal.write("\(remark.printableLine)\n", to: .errors) }
             return Terminal.write(try stack.text(forPeople: true), to: .output)
         }
-        let progress = ProgressPrinter(file: file.shownPath)
+        let progress = ProgressPrinter(file: file.shownPath, stream: survival.format == .json ? .errors : .output)
         defer { progress.finish() }
-        var run = TrialRun(root: options.ownStore, instance: options.chosenInstance, fleet: options.fleet(of:)) { progress($0) }
+        var run = TrialRun(root: options.ownStore, instance: options.chosenInstance, fleet: { try await options.fleet(of: $0) }) {
+            progress($0)
+        }
         (run.keepsSwarm, run.orchestrator, run.isLight, run.up) = (keep, up.orchestrator, up.isLight, up.lab)
         run.engine = try up.engine()
+        guard !survival.survive else { return try await survive(stack, on: run, progress: progress) }
         let status = try await run.run(
-            stack, from: file, managers: managers, workers: workers, timeout: timeout?.duration ?? .seconds(300)
+            stack, from: file, managers: managers ?? 1, workers: workers ?? 2, timeout: timeout?.duration ?? .seconds(300)
         ) { status, lab in
             progress.finish()
             try await status.print(in: lab)
@@ -67,5 +81,32 @@ struct Try: LabVerb {
             Terminal.print("The swarm stays up. See it with \(lab.command("open")), and remove it with \(lab.command("down"))")
         }
         if !status.isComplete { throw ExitCode(1) }
+    }
+
+    private func survive(_ stack: Stack, on labs: TrialRun, progress: ProgressPrinter) async throws {
+        var settings = try survival.settings()
+        (settings.managers, settings.workers, settings.timeout) = (managers, workers, timeout?.duration ?? settings.timeout)
+        let inputs = files.map { URL(filePath: $0) }
+        let run = try SurvivalRun(stack, files: inputs, options: settings, labs: labs)
+        let output = try ReportFiles(in: survival.output.map { URL(filePath: $0) } ?? .currentDirectory(), inputs: inputs)
+        let junit = survival.junit.map { URL(filePath: $0).absoluteURL }
+        if let junit, !FileManager.default.isWritableFile(atPath: junit.deletingLastPathComponent().path) {
+            throw LabError("--junit: cannot write to the folder \(junit.deletingLastPathComponent().path): create it first")
+        }
+        let stream = survival.format == .json ? CommandContext.Stream.errors : .output
+        var exitStatus: Int32 = 1
+        try await run.run { status, lab in
+            progress.finish()
+            try await status.print(in: lab, to: stream)
+            Terminal.print("The stack does not start, so there are no trials", to: stream)
+        } finished: { report in
+            progress.finish()
+            Terminal.print("\n" + report.text, to: stream)
+            if survival.format == .json { Terminal.write(try report.json() + "\n", to: .output) }
+            if let junit { try Data(report.junit.utf8).write(to: junit, options: .atomic) }
+            for line in try output.write(report) { Terminal.print(line, to: stream) }
+            exitStatus = report.exitStatus
+        }
+        if exitStatus != 0 { throw ExitCode(exitStatus) }
     }
 }

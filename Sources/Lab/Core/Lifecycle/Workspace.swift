@@ -75,7 +75,7 @@ public struct Workspace: Sendable {
     }
 
     /// The same lab, without reports of progress.
-    var quiet: Workspace {
+    package var quiet: Workspace {
         var quiet = self
         quiet.events = { _ in }
         return quiet

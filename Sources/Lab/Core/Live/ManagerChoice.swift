@@ -4,7 +4,7 @@ extension Workspace {
     /// Returns the first machine that answers as a manager with a quorum.
     ///
     /// - Throws: ``LabError`` with the answer of each machine if none does.
-    func answeringManager(within limit: Duration) async throws -> String {
+    package func answeringManager(within limit: Duration) async throws -> String {
         let (fleet, running) = (fleet, try await machines().filter { $0.state == .running })
         guard !running.isEmpty else {
             throw LabError("no machine of lab \"\(name)\" is running; start them with \(command("up"))")

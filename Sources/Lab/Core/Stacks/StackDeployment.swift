@@ -23,6 +23,15 @@ public struct StackDeployment: Sendable {
     public func run(anew: Bool = false) async throws -> StackStatus {
         let manager = try await lab.answeringManager(within: .seconds(60))
         if anew { try await removeEarlier(on: manager) }
+        try await submit(try await prepare(on: manager), on: manager, anew: anew)
+        var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
+        return try await wait.run()
+    }
+
+    /// Loads the images of this computer, and says what a swarm ignores.
+    ///
+    /// - Returns: the stack with these builds, for ``submit(_:on:anew:)``.
+    package func prepare(on manager: String) async throws -> Stack {
         var stack = stack
         if stack.dependsOnClient, let version = try await run("docker --version", on: manager).text.firstMatch(of: #/\d{1,4}/#) {
             stack.clientVersion = Int(version.0) ?? stack.clientVersion
@@ -30,6 +39,11 @@ public struct StackDeployment: Sendable {
         for remark in stack.remarks { lab.events(.note(remark)) }
         try await checkOriginal(on: manager)
         stack.replaceImages(with: try await ImageLoad(lab).loadWhereLocal(stack.images, for: lab.name))
+        return stack
+    }
+
+    /// Gives a prepared stack and its mounted files to the swarm, without waiting for its services.
+    package func submit(_ stack: Stack, on manager: String, anew: Bool) async throws {
         try await StackMounts(lab: lab, sources: stack.mounts).copy(anew: anew)
         for network in stack.externalNetworks {
             // Fails if the swarm has it already.
@@ -38,11 +52,10 @@ public struct StackDeployment: Sendable {
             if created.succeeded { lab.events(.note("Created the external network \(network)")) }
         }
         try await deploy(stack, on: manager)
-        var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
-        return try await wait.run()
     }
 
-    private func removeEarlier(on manager: String) async throws {
+    /// Removes the services, configs and secrets of the stack.
+    package func removeEarlier(on manager: String) async throws {
         let script = ShellScript(PackageResources.remove_stack_sh).text(with: ["\(ServiceWait.stackLabel)=\(stack.name)"])
         let removed = try await run(script, on: manager)
         guard removed.succeeded else {

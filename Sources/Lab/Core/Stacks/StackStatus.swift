@@ -181,8 +181,8 @@ private struct ServiceTasks {
 extension SwarmTask {
     /// The time of the last change, in nanoseconds.
     fileprivate var time: Int64 { status.timestamp?.nanoseconds ?? 0 }
-    fileprivate var hasEnded: Bool { ["complete", "failed", "rejected"].contains(status.state) }
-    var isWanted: Bool { !hasEnded && ["ready", "running", "complete"].contains(desiredState) }
+    package var hasEnded: Bool { ["complete", "failed", "rejected"].contains(status.state) }
+    package var isWanted: Bool { !hasEnded && ["ready", "running", "complete"].contains(desiredState) }
 
     /// For how long a task that has ended has existed; nil if it never had a container.
     fileprivate var lifetime: Duration? {

@@ -4,13 +4,13 @@ import LabFile
 import MachineCore
 
 /// Tries a stack on a swarm of its own: creates the swarm, deploys the stack, and removes the swarm again.
-package struct TrialRun {
+package struct TrialRun: Sendable {
     /// The user's own store.
     let root: MachineStore
     /// The instance that the user has chosen; nil lets the trial choose one.
-    let instance: String?
-    let fleet: (MachineStore) async throws -> any Fleet
-    let events: LabEvents
+    package var instance: String?
+    let fleet: @Sendable (MachineStore) async throws -> any Fleet
+    package var events: LabEvents
     package var keepsSwarm = false
     package var orchestrator: Orchestrator?
     package var isLight = false
@@ -18,7 +18,7 @@ package struct TrialRun {
     package var up = LabUp.Options()
 
     package init(
-        root: MachineStore, instance: String?, fleet: @escaping (MachineStore) async throws -> any Fleet,
+        root: MachineStore, instance: String?, fleet: @escaping @Sendable (MachineStore) async throws -> any Fleet,
         events: @escaping LabEvents
     ) {
         (self.root, self.instance, self.fleet, self.events) = (root, instance, fleet, events)
@@ -32,13 +32,30 @@ package struct TrialRun {
         _ stack: Stack, from file: URL, managers: Int, workers: Int, timeout: Duration,
         report: (StackStatus, Workspace) async throws -> Void
     ) async throws -> StackStatus {
-        // A lab's state has the text of its file.
-        let source = "name: \(stack.name)\nmanagers: \(managers)\nworkers: \(workers)\n"
-        guard let topology = TopologyReader.read(source).topology else {
-            throw LabError("\"\(stack.name)\" is no name for a lab")
-        }
         try await removeAbandoned(stack.name)
-        let (machines, lock) = try lockInstance(for: stack.name)
+        return try await withLab(stack.name, machines: "managers: \(managers)\nworkers: \(workers)\n", from: file) { lab, wasUp in
+            _ = try await LabUp(lab, options: up).run()
+            let status = try await StackDeployment(lab, stack: stack, timeout: timeout).run(anew: wasUp)
+            try await report(status, lab)
+            return status
+        }
+    }
+
+    /// Locks a lab in an instance of its own. Takes it down after `body`, unless it stays.
+    ///
+    /// - Parameters:
+    ///   - machines: the lines of a lab file that describe them.
+    ///   - body: brings the lab up. It also gets true if the lab is up already.
+    package func withLab<Result>(
+        _ name: String, machines: String, from file: URL, _ body: (Workspace, Bool) async throws -> Result
+    ) async throws -> Result {
+        // A lab's state has the text of its file.
+        let source = "name: \"\(name)\"\n\(machines)"
+        let (read, diagnostics) = TopologyReader.read(source)
+        guard let topology = read else {
+            throw LabError("cannot create a swarm for \"\(name)\": \(diagnostics.first?.message ?? "")")
+        }
+        let (machines, lock) = try lockInstance(for: name)
         defer {
             lock.release()
             machines.removeIfUnused()
@@ -49,17 +66,15 @@ package struct TrialRun {
         let wasUp = try lab.store.load(lab.name) != nil
         lab.isTemporary = !keepsSwarm && !wasUp
         let down = LabDown(lab.name, fleet: lab.fleet, store: lab.store)
-        let status: StackStatus
+        let result: Result
         do {
-            _ = try await LabUp(lab, options: up).run()
-            status = try await StackDeployment(lab, stack: stack, timeout: timeout).run(anew: wasUp)
-            try await report(status, lab)
+            result = try await body(lab, wasUp)
         } catch {
             if lab.isTemporary { _ = try? await uninterrupted { try await down.run() } }
             throw error
         }
         if lab.isTemporary { _ = try await uninterrupted { try await down.run() } }
-        return status
+        return result
     }
 
     /// Takes another instance while the usual one has a trial of the same stack.
@@ -71,7 +86,7 @@ package struct TrialRun {
     }
 
     /// Removes the swarms of trials of this stack that were killed.
-    private func removeAbandoned(_ stack: String) async throws {
+    package func removeAbandoned(_ stack: String) async throws {
         for machines in (instance.map { [$0] } ?? root.instanceNames()).map(root.instance) {
             let store = LabStore(root: machines.root)
             guard (try? store.load(stack))?.isTemporary == true, let lock = try? store.lock(stack) else { continue }

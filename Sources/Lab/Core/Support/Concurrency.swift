@@ -9,14 +9,14 @@ final class Collected: Sendable {
 }
 
 /// Runs `body` to its end even if the surrounding task is cancelled, for example to clean up.
-func uninterrupted<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws -> Value {
+package func uninterrupted<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws -> Value {
     try await Task.detached { try await body() }.value
 }
 
 /// Runs `body` and cancels it after `limit`.
 ///
 /// - Throws: ``CommandTimedOut`` if the limit expires.
-func withTimeout<Value: Sendable>(
+package func withTimeout<Value: Sendable>(
     _ limit: Duration, _ body: @escaping @Sendable () async throws -> Value
 ) async throws -> Value {
     try await withThrowingTaskGroup(of: Value?.self) { group in

@@ -11,7 +11,7 @@ extension Fault {
             (self.name, self.valueName, self.help) = (name, valueName, help)
         }
 
-        static let time = Setting("for", "time", "The time until the fault ends, at most 1h. (default: 10m)")
+        package static let time = Setting("for", "time", "The time until the fault ends, at most 1h. (default: 10m)")
         public static let from = Setting("from", "machines", "The machines at the other end, separated by commas. (default: all)")
         public static let to = Setting("to", "machines", "As --from, but only packets to these machines are lost or slow.")
         static let process = Setting("process", "name", "A systemd unit, such as swarmd or docker, or the name of a process.")

@@ -16,7 +16,7 @@ public enum Names {
     }
 
     /// Machine names are host names, which Linux limits to 64 bytes.
-    static func isMachine(_ name: String) -> Bool {
+    package static func isMachine(_ name: String) -> Bool {
         name.utf8.count <= 63 && MachineName.problem(with: name) == nil
     }
 

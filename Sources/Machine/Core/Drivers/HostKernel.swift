@@ -55,11 +55,20 @@ struct HostKernel: Sendable, Equatable {
         if let finding = after.moduleFinding { log(finding.sentence) }
     }
 
+    /// Returns true if one of the needed modules is there, or can be loaded.
+    static func offers(_ module: String) -> Bool {
+        guard current(for: .engine, machines: 0).missingModules.contains(module) else { return true }
+        return (try? String(contentsOfFile: "\(moduleFolder)/modules.dep", encoding: .utf8))?.contains("/\(module).ko") ?? false
+    }
+
+    private static var moduleFolder: String {
+        let release = try? String(contentsOfFile: "/proc/sys/kernel/osrelease", encoding: .utf8)
+        return "/lib/modules/\(release?.trimmingCharacters(in: .newlines) ?? "")"
+    }
+
     /// False if there is nothing to do, or only modules are missing and the kernel has none.
     private var isChangeable: Bool {
-        let release = try? String(contentsOfFile: "/proc/sys/kernel/osrelease", encoding: .utf8).trimmingCharacters(in: .newlines)
-        return wantedLimit != nil
-            || !missingModules.isEmpty && FileManager.default.fileExists(atPath: "/lib/modules/\(release ?? "")")
+        wantedLimit != nil || !missingModules.isEmpty && FileManager.default.fileExists(atPath: Self.moduleFolder)
     }
 
     var moduleFinding: Finding? {

@@ -1,0 +1,180 @@
+import LabCompose
+import LabFile
+
+/// A change to one service that may cure a symptom. Only a trial shows whether it does.
+struct Remedy: Sendable, Hashable {
+    let service: String
+    /// The key whose line the advice names, such as `deploy.replicas`.
+    let key: String
+    /// The flaw, as the rest of a sentence that begins with the service's name.
+    let flaw: String
+    /// The change in the words of the Compose file.
+    let change: String
+    var override: StackOverride
+    /// The label that one node needs for this change.
+    var nodeLabel: String?
+}
+
+/// The remedies that fit the settings of a service. Each is nil if the service does not have its flaw, or if it would risk data.
+struct Remedies {
+    let service: ServiceOutline
+    let survey: Survey
+
+    /// True if two tasks at once could write to the same files.
+    private var mayWrite: Bool { !service.writablePaths.isEmpty || survey.data[service.name]?.isEmpty == false }
+
+    private func setting(_ key: String, to value: String, because flaw: String) -> Remedy {
+        let short = key.trimmingPrefix("deploy.")
+        let parsed: ComposeValue = Int(value) != nil || value == "true" ? .literal(value) : .text(value)
+        return Remedy(
+            service: service.name, key: key, flaw: flaw, change: "\(short): \(value)",
+            override: StackOverride(service: service.name, [key: parsed]))
+    }
+
+    // MARK: Updates
+
+    /// - Parameter replaces: true if the service's own check has passed a release that does not answer.
+    func healthCheck(replaces: Bool = false) -> Remedy? {
+        let isChecked = survey.checked.contains(service.name)
+        guard replaces || !isChecked, let command = survey.checkCommands[service.name] else { return nil }
+        let start = Int((survey.startTime * (survey.isEmulated ? 3 : 1) * 1.5).seconds.rounded())
+        var settings: [String: ComposeValue] = [
+            "healthcheck.test": .list([.text("CMD-SHELL"), .text(command)]),
+            "healthcheck.interval": .text(survey.isEmulated ? "5s" : "2s"),
+            "healthcheck.timeout": .text(survey.isEmulated ? "20s" : "5s"), "healthcheck.retries": .literal("3"),
+            "healthcheck.start_period": .text("\(start)s"),
+        ]
+        if service.has("healthcheck.disable") { settings["healthcheck.disable"] = .null }
+        return Remedy(
+            service: service.name, key: "healthcheck.test",
+            flaw: isChecked ? "has a health check that also passes while it does not answer" : "has no health check",
+            change: "healthcheck: \(command)", override: StackOverride(service: service.name, settings))
+    }
+
+    /// - Parameter config: `update_config` or `rollback_config`.
+    func startFirst(_ config: String) -> Remedy? {
+        guard !service.rollout(config).startsFirst, !mayWrite, !service.publishesOnHost else { return nil }
+        let flaw = "is stopped before its successor starts" + (config == "rollback_config" ? " in a rollback" : "")
+        return setting("deploy.\(config).order", to: "start-first", because: flaw)
+    }
+
+    func stopFirst(_ config: String) -> Remedy? {
+        guard service.rollout(config).startsFirst else { return nil }
+        let event = config == "rollback_config" ? "a rollback" : "an update"
+        return setting(
+            "deploy.\(config).order", to: "stop-first",
+            because: "starts its successor first in \(event), but no node has room for it")
+    }
+
+    func oneAtATime(_ config: String) -> Remedy? {
+        guard service.rollout(config).parallelism == 0 else { return nil }
+        let flaw = "replaces all its tasks at once" + (config == "rollback_config" ? " in a rollback" : "")
+        return setting("deploy.\(config).parallelism", to: "1", because: flaw)
+    }
+
+    var automaticRollback: Remedy? {
+        guard service["deploy.update_config.failure_action"] != "rollback" else { return nil }
+        return setting(
+            "deploy.update_config.failure_action", to: "rollback", because: "is not rolled back after a failed release")
+    }
+
+    var noToleratedFailures: Remedy? {
+        guard service["deploy.update_config.max_failure_ratio"].flatMap(Double.init) ?? 0 > 0 else { return nil }
+        var remedy = setting("deploy.update_config.max_failure_ratio", to: "0", because: "tolerates failed tasks in an update")
+        // Docker's client takes a zero in a later file for a missing value.
+        remedy.override = StackOverride(service: service.name, [remedy.key: .null])
+        return remedy
+    }
+
+    /// - Parameter wasKilled: true if a task did not end by itself when it was stopped.
+    func initProcess(wasKilled: Bool) -> Remedy? {
+        guard wasKilled, service["init"] != "true" else { return nil }
+        return setting("init", to: "true", because: "ignores the signal to stop, so the swarm waits before it kills it")
+    }
+
+    var gracePeriod: Remedy? {
+        guard service.time("stop_grace_period") ?? .seconds(10) < Traffic.slowness else { return nil }
+        return setting("stop_grace_period", to: "10s", because: "is killed before it has finished its requests")
+    }
+
+    // MARK: Restarts
+
+    var alwaysRestart: Remedy? {
+        guard service.restartCondition != "any" else { return nil }
+        let flaw =
+            service.restartCondition == "none"
+            ? "is never restarted" : "is not restarted after a clean end, such as that of a shutdown"
+        return setting("deploy.restart_policy.condition", to: "any", because: flaw)
+    }
+
+    var unlimitedRestarts: Remedy? {
+        service.number("deploy.restart_policy.max_attempts").flatMap { limit in
+            guard limit > 0 else { return nil }
+            return setting(
+                "deploy.restart_policy.max_attempts", to: "0", because: "is given up after \(limit.counted("restart"))")
+        }
+    }
+
+    var shortDelay: Remedy? {
+        guard service.restartDelay > .seconds(5) else { return nil }
+        return setting(
+            "deploy.restart_policy.delay", to: "2s", because: "waits \(service.restartDelay.brief) before each restart")
+    }
+
+    var secondReplica: Remedy? {
+        guard !service.isGlobal, service.replicas == 1, !mayWrite, !service.publishesOnHost, survey.isProbed(service.name) else {
+            return nil
+        }
+        return setting("deploy.replicas", to: "2", because: "has only one replica")
+    }
+
+    // MARK: Places
+
+    /// Keeps the only writer of a volume on one node.
+    ///
+    /// - Parameter isOnlyWriter: false if another service writes to one of its volumes.
+    func fixedNode(isOnlyWriter: Bool) -> Remedy? {
+        guard !service.isGlobal, service.replicas == 1, isOnlyWriter else { return nil }
+        let label = "data." + service.fullName
+        var settings: [String: ComposeValue] = ["deploy.placement.constraints": .list([.text("node.labels.\(label) == yes")])]
+        var change = "constraints: [node.labels.\(label) == yes]"
+        // On one node, a successor that starts first would be a second writer.
+        for config in ["update_config", "rollback_config"] where service.rollout(config).startsFirst {
+            settings["deploy.\(config).order"] = .text("stop-first")
+            change += ", \(config).order: stop-first"
+        }
+        return Remedy(
+            service: service.name, key: "volumes", flaw: "can move to another node, but its data cannot", change: change,
+            override: StackOverride(service: service.name, settings), nodeLabel: label)
+    }
+
+    var namedVolumes: Remedy? {
+        let paths = (survey.data[service.name] ?? []).filter(\.isAnonymous).map(\.path)
+        guard !paths.isEmpty, service.isGlobal || service.replicas == 1 else { return nil }
+        let names = paths.map { service.name + $0.replacing(#/[^A-Za-z0-9]+/#, with: "-") }
+        let mounts = zip(names, paths).map {
+            ComposeValue.mapping(["type": .text("volume"), "source": .text($0), "target": .text($1)])
+        }
+        var settings: [String: ComposeValue] = ["volumes": .list(mounts)]
+        for config in ["update_config", "rollback_config"] where service.rollout(config).startsFirst {
+            settings["deploy.\(config).order"] = .text("stop-first")
+        }
+        var override = StackOverride(service: service.name, settings)
+        for name in names { override.declare(volume: name) }
+        return Remedy(
+            service: service.name, key: "volumes",
+            flaw: "keeps \(paths.joined(separator: " and ")) in a volume without a name, which each task gets anew",
+            change: "volumes: [\(zip(names, paths).map { "\($0):\($1)" }.joined(separator: ", "))]", override: override)
+    }
+
+    var anyNode: Remedy? {
+        guard !service.hasMounts, !mayWrite, !service.publishesOnHost,
+            service.constraints.contains(where: { $0.isAboutName && $0.isEqual })
+        else { return nil }
+        let key = "deploy.placement.constraints"
+        return Remedy(
+            service: service.name, key: key, flaw: "may only run on one node, although it has no data there",
+            change: "no constraints",
+            override: StackOverride(service: service.name, [key: .null]))
+    }
+}

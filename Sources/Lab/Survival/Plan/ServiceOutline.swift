@@ -1,0 +1,105 @@
+import Foundation
+import LabCompose
+import LabFile
+import Processes
+
+/// The settings of a service that decide on its trials and on the advice for it.
+struct ServiceOutline: Sendable {
+    /// The procedure of an update or a rollback.
+    struct Rollout: Equatable {
+        let startsFirst: Bool
+        /// The number of tasks that are replaced at once; 0 for all.
+        let parallelism: Int
+        let delay: Duration
+    }
+
+    /// The name in the Compose file.
+    let name: String
+    /// The name in the swarm.
+    let fullName: String
+    private let value: ComposeValue
+
+    /// Returns a setting such as `deploy.replicas`; nil if the file leaves it out.
+    subscript(key: String) -> String? { value[at: key]?.string }
+
+    func number(_ key: String) -> Int? { self[key].flatMap { Int($0) } }
+    func time(_ key: String) -> Duration? { self[key].flatMap { Duration(lab: $0) } }
+    func has(_ key: String) -> Bool { value[at: key] != nil }
+
+    var isJob: Bool { self["deploy.mode"]?.hasSuffix("-job") ?? false }
+    var isGlobal: Bool { self["deploy.mode"]?.hasPrefix("global") ?? false }
+    var replicas: Int { max(0, number("deploy.replicas") ?? 1) }
+    var restartCondition: String { self["deploy.restart_policy.condition"] ?? "any" }
+    var restartDelay: Duration { time("deploy.restart_policy.delay") ?? .seconds(5) }
+
+    /// The number of restarts in the whole life of a replica; nil without a limit, or if it only applies within a window.
+    var maxRestarts: Int? {
+        guard time("deploy.restart_policy.window") ?? .zero == .zero else { return nil }
+        return number("deploy.restart_policy.max_attempts").flatMap { $0 > 0 ? $0 : nil }
+    }
+
+    var constraints: [Constraint] {
+        (value[at: "deploy.placement.constraints"]?.items ?? []).compactMap { $0.string.flatMap(Constraint.init) }
+    }
+
+    /// The labels of the service and of its containers.
+    var labels: [String: String] {
+        let all = (value["labels"]?.entries ?? []) + (value["deploy", "labels"]?.entries ?? [])
+        return Dictionary(all.map { ($0.key, $0.value.string ?? "") }) { $1 }
+    }
+
+    var publishesOnHost: Bool { (value["ports"]?.items ?? []).contains { $0["mode"]?.string == "host" } }
+    var hasMounts: Bool { !(value["volumes"]?.items ?? []).isEmpty }
+
+    /// The paths in the container of volumes and folders to which the service may write its data.
+    var writablePaths: [String] { writableMounts.compactMap { $0["target"]?.string } }
+    /// The names of these volumes, and the paths of these folders on the nodes.
+    var writableSources: Set<String> { Set(writableMounts.compactMap { $0["source"]?.string }) }
+
+    private var writableMounts: [ComposeValue] {
+        (value["volumes"]?.items ?? []).filter { mount in
+            let (kind, source) = (mount["type"]?.string, mount["source"]?.string ?? "")
+            let isSystem = source.wholeMatch(of: #/\/|\/(dev|etc|proc|run|sys|tmp|var\/(run|log|lib\/docker))(\/.*)?/#) != nil
+            return mount["read_only"]?.isFalse ?? true && (kind == "volume" || kind == "bind" && !isSystem)
+        }
+    }
+
+    /// - Parameter key: `update_config` or `rollback_config`.
+    func rollout(_ key: String) -> Rollout {
+        let parallelism = number("deploy.\(key).parallelism") ?? 1
+        let isSingle = !isGlobal && replicas == 1
+        return Rollout(
+            startsFirst: self["deploy.\(key).order"] == "start-first",
+            parallelism: isSingle ? 1 : !isGlobal && parallelism >= replicas ? 0 : parallelism,
+            delay: isSingle ? .zero : time("deploy.\(key).delay") ?? .zero)
+    }
+
+    /// Returns the services of a stack.
+    static func all(in stack: Stack) -> [ServiceOutline] {
+        stack.services.map { ServiceOutline(name: $0.key, fullName: "\(stack.name)_\($0.key)", value: $0.value) }
+    }
+}
+
+/// A placement constraint, such as `node.role == manager`.
+struct Constraint: Sendable {
+    let key: String
+    let isEqual: Bool
+    let value: String
+
+    init?(_ text: String) {
+        guard let match = text.trimmed.wholeMatch(of: #/([\w.-]+)\s*([=!])=\s*(.+)/#) else { return nil }
+        (key, isEqual, value) = (String(match.1), match.2 == "=", String(match.3))
+    }
+
+    /// The name of the node's label, if the constraint is about one.
+    var label: String? { key.lowercased().hasPrefix("node.labels.") ? String(key.dropFirst("node.labels.".count)) : nil }
+    var isAboutRole: Bool { key.lowercased() == "node.role" }
+    var isAboutName: Bool { key.lowercased() == "node.hostname" }
+
+    /// Returns false if a node does not satisfy the constraint. The swarm decides on those about platforms and engines.
+    func admits(_ node: Layout.Node) -> Bool {
+        guard label != nil || isAboutRole || isAboutName else { return true }
+        let actual = isAboutRole ? node.role : isAboutName ? node.name : node.labels[label ?? ""] ?? ""
+        return (actual.lowercased() == value.lowercased()) == isEqual
+    }
+}

@@ -1,0 +1,73 @@
+import Foundation
+import LabFile
+import Processes
+
+/// Chooses the trials of a stack, and leaves out those that cannot differ from another one.
+struct TrialPlan: Sendable {
+    private(set) var trials: [Trial] = []
+    /// The trials that are left out, each with the one that stands for it.
+    private(set) var twins: [(trial: Trial, same: Trial)] = []
+
+    /// More would take hours on a laptop.
+    private static let maxTrials = 120
+
+    /// - Parameters:
+    ///   - services: those that keep running.
+    ///   - words: the values of `--only`: kinds, services, nodes, or `KIND:NAME`. Empty for all trials.
+    /// - Throws: ``LabError`` if a word chooses nothing, or if there are no trials or too many.
+    init(services: [ServiceOutline], layout: Layout, only words: [String]) throws {
+        guard !services.isEmpty else {
+            throw LabError(
+                "the stack has no service that keeps running, so there is nothing to survive; lab try alone runs its jobs")
+        }
+        let names = Set(services.map(\.name))
+        let tenants = Dictionary(
+            uniqueKeysWithValues: layout.nodes.map { ($0.name, layout.services(on: $0.name).filter(names.contains)) })
+        let nodes = (layout.nodes.dropFirst() + layout.nodes.prefix(1)).filter { tenants[$0.name] != [] }
+        var all = services.flatMap { service in Trial.Kind.ofServices.map { Trial(kind: $0, subject: service.name) } }
+        all += nodes.flatMap { node in Trial.Kind.ofNodes.map { Trial(kind: $0, subject: node.name) } }
+        all += [Trial(kind: .leader, subject: layout.leader), Trial(kind: .blackout, subject: "")]
+
+        let words = words.flatMap { $0.split { $0 == "," || $0.isWhitespace } }.map { $0.lowercased() }
+        func aliases(of trial: Trial) -> [String] {
+            let own = services.filter { $0.name == trial.service }.map(\.fullName) + [trial.subject]
+            let hosted = trial.node.flatMap { tenants[$0] } ?? []
+            return ([trial.kind.rawValue] + own + (own + hosted).map { "\(trial.kind.rawValue):\($0)" }).map { $0.lowercased() }
+        }
+        let known = Set(all.flatMap(aliases))
+        if let word = words.first(where: { !known.contains($0) }) {
+            let meant = Spelling.closest(to: word, among: known.sorted()).map { "; did you mean \"\($0)\"?" } ?? ""
+            throw LabError(
+                "--only: \(word.quoted()) chooses no trial\(meant)\nName a kind (\(Trial.Kind.allCases.map(\.rawValue).joined(separator: ", "))), "
+                    + "a service, a node (\(nodes.map(\.name).joined(separator: ", "))), or both, such as update:\(services[0].name)"
+            )
+        }
+
+        /// Returns the properties that decide on the result of a trial.
+        func essence(of trial: Trial) -> [String] {
+            if let service = services.first(where: { $0.name == trial.service }) {
+                let isLikeUpdate =
+                    trial.kind == .rollback && service.rollout("update_config") == service.rollout("rollback_config")
+                return [isLikeUpdate ? Trial.Kind.update.rawValue : trial.kind.rawValue, service.name]
+            }
+            guard let node = layout.nodes.first(where: { $0.name == trial.node }) else { return [trial.id] }
+            // A drained manager keeps its part in the quorum.
+            let rank = trial.kind == .drain ? "" : node.name == layout.leader ? "leader" : node.role
+            return [(trial.kind == .leader ? .power : trial.kind).rawValue, rank] + tenants[node.name, default: []]
+        }
+        var seen: [[String]: Trial] = [:]
+        for trial in all where words.isEmpty || aliases(of: trial).contains(where: words.contains) {
+            if let same = seen[essence(of: trial)] {
+                twins.append((trial, same))
+            } else {
+                seen[essence(of: trial)] = trial
+                trials.append(trial)
+            }
+        }
+        guard trials.count <= Self.maxTrials else {
+            throw LabError(
+                "\(services.count) services need \(trials.count) trials, and the limit is \(Self.maxTrials): choose some with --only, "
+                    + "such as --only \(services[0].name) or --only power,blackout")
+        }
+    }
+}

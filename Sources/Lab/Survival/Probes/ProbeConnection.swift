@@ -1,0 +1,192 @@
+import Foundation
+import NIOCore
+import NIOHTTP1
+import NIOPosix
+import NIOSSL
+
+/// A client's connection to a published port of one node.
+struct ProbeConnection: Sendable {
+    struct Response: Sendable, Equatable {
+        let status: Int
+        let location: String?
+        /// True if the connection can carry another request.
+        let keepsConnection: Bool
+    }
+
+    enum Failure: Error, Equatable, CustomStringConvertible {
+        case refused, timedOut, closed, foreignProtocol
+
+        var description: String {
+            switch self {
+            case .refused: "connection refused"
+            case .timedOut: "no answer in time"
+            case .closed: "connection closed"
+            case .foreignProtocol: "no HTTP response"
+            }
+        }
+    }
+
+    private let channel: any Channel
+    private let probe: Probe
+    private let address: String
+    private let timeout: Duration
+
+    /// The certificates of a stack are for its real names, or missing in a lab.
+    private static let context = Result {
+        var configuration = TLSConfiguration.makeClientConfiguration()
+        (configuration.certificateVerification, configuration.trustRoots) = (.none, .certificates([]))
+        return try NIOSSLContext(configuration: configuration)
+    }
+
+    /// - Parameter timeout: for connecting, and for each response.
+    init(to address: String, for probe: Probe, timeout: Duration) async throws(Failure) {
+        (self.probe, self.address, self.timeout) = (probe, address, timeout)
+        do {
+            channel = try await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup).connectTimeout(TimeAmount(timeout))
+                .channelInitializer { channel in channel.eventLoop.makeCompletedFuture { try Self.configure(channel, for: probe) }
+                }
+                .connect(to: SocketAddress(ipAddress: address, port: probe.port.number)).get()
+        } catch ChannelError.connectTimeout { throw .timedOut } catch { throw .refused }
+    }
+
+    private static func configure(_ channel: any Channel, for probe: Probe) throws {
+        let pipeline = channel.pipeline.syncOperations
+        if probe.scheme == .https {
+            // TLS has no server name for an address.
+            let context = try context.get()
+            let named = try? NIOSSLClientHandler(context: context, serverHostname: probe.host)
+            try pipeline.addHandler(named ?? NIOSSLClientHandler(context: context, serverHostname: nil))
+        }
+        guard probe.scheme != .tcp else { return try pipeline.addHandler(GreetingReader()) }
+        try pipeline.addHandler(RequestDelay())
+        try pipeline.addHTTPClientHandlers()
+        try pipeline.addHandler(ResponseReader())
+    }
+
+    func close() { channel.close(promise: nil) }
+
+    /// Sends a request, and reads the response.
+    ///
+    /// - Parameter pause: the time before the last bytes of the request, as from a client with a bad connection.
+    func request(keepsAlive: Bool = false, pause: Duration = .zero) async throws(Failure) -> Response {
+        let headers: HTTPHeaders = [
+            "Host": probe.host ?? "\(address):\(probe.port.number)", "User-Agent": "lab", "Accept": "*/*",
+            "Connection": keepsAlive ? "keep-alive" : "close",
+        ]
+        let head = HTTPRequestHead(version: .http1_1, method: .GET, uri: probe.path, headers: headers)
+        return try await result { pipeline in
+            try pipeline.handler(type: RequestDelay.self).pause = TimeAmount(pause)
+            let response = try pipeline.handler(type: ResponseReader.self).next(on: channel.eventLoop, within: timeout + pause)
+            channel.write(HTTPClientRequestPart.head(head), promise: nil)
+            channel.writeAndFlush(HTTPClientRequestPart.end(nil), promise: nil)
+            return response
+        }
+    }
+
+    /// Waits a moment for a proxy without a server to close the connection.
+    func checkOpen() async throws(Failure) {
+        try await result { try $0.handler(type: GreetingReader.self).stays(on: channel) }
+    }
+
+    private func result<Value: Sendable>(
+        _ begin: @escaping @Sendable (ChannelPipeline.SynchronousOperations) throws -> EventLoopFuture<Value>
+    ) async throws(Failure) -> Value {
+        let future = channel.eventLoop.submit { try begin(channel.pipeline.syncOperations) }.flatMap { $0 }
+        do {
+            return try await withTaskCancellationHandler {
+                try await future.get()
+            } onCancel: {
+                close()
+            }
+        } catch {
+            // A closed channel has no handlers.
+            throw error as? Failure ?? .closed
+        }
+    }
+}
+
+/// Holds back the last bytes of a request.
+private final class RequestDelay: ChannelOutboundHandler {
+    typealias OutboundIn = IOData
+    typealias OutboundOut = IOData
+
+    var pause = TimeAmount.zero
+
+    func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
+        guard pause > .zero, case .byteBuffer(var rest) = unwrapOutboundIn(data),
+            let start = rest.readSlice(length: rest.readableBytes - 2)
+        else { return context.write(data, promise: promise) }
+        context.write(wrapOutboundOut(.byteBuffer(start)), promise: promise)
+        context.eventLoop.assumeIsolated().scheduleTask(in: pause) { [rest] in
+            if context.channel.isActive { context.writeAndFlush(Self.wrapOutboundOut(.byteBuffer(rest)), promise: nil) }
+        }
+    }
+}
+
+/// Reads responses. One that is still streaming at its time limit, or is very long, counts as complete.
+private final class ResponseReader: ChannelInboundHandler {
+    typealias InboundIn = HTTPClientResponsePart
+
+    private var promise: EventLoopPromise<ProbeConnection.Response>?
+    private var timer: Scheduled<Void>?
+    private var head: HTTPResponseHead?
+    private var size = 0
+
+    private static let maxSize = 1 << 20
+
+    func next(on loop: any EventLoop, within timeout: Duration) -> EventLoopFuture<ProbeConnection.Response> {
+        let promise = loop.makePromise(of: ProbeConnection.Response.self)
+        (self.promise, head, size) = (promise, nil, 0)
+        timer = loop.assumeIsolated().scheduleTask(in: TimeAmount(timeout)) { self.finish(isWhole: false) }
+        return promise.futureResult
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        switch unwrapInboundIn(data) {
+        case .head(let head): self.head = head
+        case .body(let part):
+            size += part.readableBytes
+            if size > Self.maxSize { finish(isWhole: false) }
+        case .end: finish(isWhole: true)
+        }
+    }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) {
+        // Servers may end a response without a length by closing, also without the last message of TLS.
+        if case NIOSSLError.uncleanShutdown = error { return }
+        fail(
+            error is HTTPParserError && head == nil && error as? HTTPParserError != .invalidEOFState ? .foreignProtocol : .closed)
+        context.close(promise: nil)
+    }
+
+    func handlerRemoved(context: ChannelHandlerContext) { fail(.closed) }
+
+    private func finish(isWhole: Bool) {
+        guard let head else { return fail(.timedOut) }
+        timer?.cancel()
+        promise.take()?.succeed(
+            .init(
+                status: Int(head.status.code), location: head.headers.first(name: "Location"),
+                keepsConnection: isWhole && head.isKeepAlive))
+    }
+
+    private func fail(_ failure: ProbeConnection.Failure) {
+        timer?.cancel()
+        promise.take()?.fail(failure)
+    }
+}
+
+/// Notices the first bytes of a server that speaks first.
+private final class GreetingReader: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+
+    private var hasGreeted = false
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) { hasGreeted = true }
+
+    func stays(on channel: any Channel) -> EventLoopFuture<Void> {
+        channel.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(100)) {
+            guard self.hasGreeted || channel.isActive else { throw ProbeConnection.Failure.closed }
+        }.futureResult
+    }
+}

@@ -1,0 +1,205 @@
+import DockerAPI
+import Foundation
+import LabCompose
+import LabFile
+
+/// Finds out how the services of a running stack can be asked: at their published ports, through Traefik, or as the user says.
+struct ProbeSearch: Sendable {
+    /// A port or a service that gives no probe.
+    struct BlindSpot: Sendable, Equatable {
+        let service: String
+        let reason: String
+        /// True if the service answers with a status of 500 or more although nothing has happened.
+        var isOutage = false
+    }
+
+    private enum Answer: Equatable {
+        case none
+        /// The server has accepted a TCP connection.
+        case open
+        case response(ProbeConnection.Response)
+    }
+
+    private enum Result: Sendable {
+        case found(Probe, after: Duration)
+        case failed(BlindSpot)
+    }
+
+    let services: [ServiceOutline]
+    let ports: [Probe.Port]
+    let addresses: [String]
+    /// The time limit of one request.
+    let timeout: Duration
+    /// The time that servers get to begin answering.
+    let startTime: Duration
+
+    /// The ports that take Traefik's place if the stack only has its labels.
+    static func directPorts(for services: [ServiceOutline]) -> StackOverride {
+        guard !services.contains(where: \.isTraefik) else { return StackOverride() }
+        return StackOverride(
+            services.enumerated().compactMap { index, service in
+                guard let port = TraefikRoute(labels: service.labels)?.port, !service.has("ports"),
+                    service["deploy.endpoint_mode"] != "dnsrr"
+                else { return nil }
+                return StackOverride(service: service.name, ["ports": .list([.text("\(29000 + index):\(port)")])])
+            })
+    }
+
+    /// Returns the published TCP ports of services.
+    static func ports(of services: [SwarmService]) -> [Probe.Port] {
+        services.flatMap { service in
+            (service.endpoint?.ports ?? []).compactMap { port -> Probe.Port? in
+                guard port.transport ?? "tcp" == "tcp", let number = port.published, number > 0, let target = port.target else {
+                    return nil
+                }
+                return Probe.Port(
+                    owner: service.spec.name ?? "", target: Int(target), number: Int(number),
+                    isDynamic: service.spec.endpoint?.ports?.contains { $0.published == number } != true,
+                    isOnHost: port.publishMode == "host")
+            }
+        }.sorted { $0.number < $1.number }
+    }
+
+    /// - Throws: ``LabError`` if a wish names a port that is not published, or gets no good answer.
+    /// - Returns: also the time until the last server answered.
+    func run(wishes: [ProbeWish]) async throws -> (probes: [Probe], blindSpots: [BlindSpot], delay: Duration) {
+        let start = SuspendingClock.now
+        var probes: [Probe] = []
+        for wish in wishes { probes.append(try await fulfil(wish)) }
+        var delay = SuspendingClock.now - start
+        let wished = probes
+        let searches = services.filter { service in !wished.contains { $0.service == service.name } }.flatMap(candidates)
+        let results = try await withThrowingTaskGroup(of: (Int, Result).self) { group in
+            for (index, candidates) in searches.enumerated() { group.addTask { (index, try await first(of: candidates)) } }
+            return try await group.reduce(into: []) { $0.append($1) }.sorted { $0.0 < $1.0 }.map(\.1)
+        }
+        var blindSpots: [BlindSpot] = []
+        for result in results {
+            switch result {
+            case .found(let probe, let time):
+                probes.append(probe)
+                delay = max(delay, time)
+            case .failed(let spot): blindSpots.append(spot)
+            }
+        }
+        for service in services where !(probes.map(\.service) + blindSpots.map(\.service)).contains(service.name) {
+            blindSpots.append(
+                BlindSpot(
+                    service: service.name, reason: "it publishes no fixed TCP port, and has no route of Traefik with a port"))
+        }
+        return (probes, blindSpots.sorted { $0.service < $1.service }, delay)
+    }
+
+    /// Returns a list of alternatives for each way to ask a service.
+    private func candidates(for service: ServiceOutline) -> [[Probe]] {
+        let route = TraefikRoute(labels: service.labels)
+        let proxyPorts = ports.filter { port in
+            services.contains { $0.isTraefik && $0.fullName == port.owner && $0.name != service.name }
+        }
+        let own = ports.filter { $0.owner == service.fullName }.map { port in
+            let site = route?.port == port.target && proxyPorts.isEmpty ? route : nil
+            return [Probe.Scheme.http, .https, .tcp].map {
+                Probe(
+                    service: service.name, port: port, scheme: $0, host: site?.host, path: site?.path ?? "/",
+                    acceptsNotFound: true)
+            }
+        }
+        guard let route, !proxyPorts.isEmpty else { return own }
+        let routed = proxyPorts.flatMap { port in
+            [Probe.Scheme.http, .https].map {
+                Probe(service: service.name, port: port, scheme: $0, host: route.host, path: route.path)
+            }
+        }
+        return own + [routed]
+    }
+
+    private func fulfil(_ wish: ProbeWish) async throws -> Probe {
+        guard let port = ports.first(where: { $0.number == wish.port }),
+            let owner = services.first(where: { $0.fullName == port.owner })
+        else {
+            let known =
+                ports.isEmpty ? "it publishes none" : "it publishes \(ports.map { "\($0.number)" }.joined(separator: ", "))"
+            throw LabError("--probe \(wish.text): the stack does not publish the TCP port \(wish.port); \(known)")
+        }
+        let routed = services.first { service in
+            TraefikRoute(labels: service.labels).map { ($0.host ?? wish.host) == wish.host && wish.path.hasPrefix($0.path) }
+                ?? false
+        }
+        let service = wish.service ?? (owner.isTraefik ? routed : nil)?.name ?? owner.name
+        let schemes =
+            wish.scheme.map { [$0] } ?? (wish.path == "/" && wish.host == nil ? [.http, .https, .tcp] : [.http, .https])
+        let candidates = schemes.map { Probe(service: service, port: port, scheme: $0, host: wish.host, path: wish.path) }
+        switch try await first(of: candidates, isWished: true) {
+        case .found(let probe, _): return probe
+        case .failed(let spot): throw LabError("--probe \(wish.text) fails before any trial: \(spot.reason)")
+        }
+    }
+
+    /// Returns the first candidate with a good answer, and waits for servers that are starting.
+    private func first(of candidates: [Probe], isWished: Bool = false) async throws -> Result {
+        let start = SuspendingClock.now
+        let deadline = start + startTime
+        var openAfter: Duration?
+        while true {
+            let delay = SuspendingClock.now - start
+            var spot: BlindSpot?
+            // A port that speaks HTTP is no plain TCP port, whatever its status.
+            for var probe in candidates where probe.scheme != .tcp || spot == nil {
+                let answer = await ask(probe)
+                // The server may have begun to listen after the other candidates were tried.
+                if answer == .open, let openAfter { return .found(probe, after: openAfter) }
+                if answer == .open { openAfter = delay }
+                guard case .response(let response) = answer else { continue }
+                // Servers of HTTPS refuse plain requests with this status.
+                var secure = probe
+                secure.scheme = .https
+                if probe.scheme == .http, response.status == 400, await ask(secure) != .none { continue }
+                if probe.accepts(status: response.status), await comesFromService(response, to: probe, isWished: isWished) {
+                    probe.acceptsNotFound = response.status == 404
+                    return .found(probe, after: delay)
+                }
+                if spot?.isOutage != true {
+                    spot = BlindSpot(
+                        service: probe.service, reason: "\(probe.url) answers with \(response.status)",
+                        isOutage: response.status >= 500)
+                }
+            }
+            try Task.checkCancellation()
+            guard .now < deadline || openAfter != nil && .now < deadline + timeout * 4 else {
+                return .failed(
+                    spot ?? BlindSpot(service: candidates[0].service, reason: "port \(candidates[0].port.number) does not answer")
+                )
+            }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+    }
+
+    /// Returns false for a response that a proxy gives by itself, which it would also give without the service.
+    private func comesFromService(_ response: ProbeConnection.Response, to probe: Probe, isWished: Bool) async -> Bool {
+        guard !isWished, services.contains(where: { $0.fullName == probe.port.owner && $0.name != probe.service }) else {
+            return true
+        }
+        guard probe.scheme == .https || response.location?.hasPrefix("https://") != true else { return false }
+        var control = probe
+        (control.host, control.path) = ("no-such-site.invalid", probe.host == nil ? "/no-such-path" : probe.path)
+        guard case .response(let other) = await ask(control) else { return true }
+        return other.status != response.status
+    }
+
+    private func ask(_ probe: Probe) async -> Answer {
+        for address in addresses.prefix(probe.port.isOnHost ? addresses.count : 1) {
+            guard let connection = try? await ProbeConnection(to: address, for: probe, timeout: timeout) else { continue }
+            defer { connection.close() }
+            do {
+                guard probe.scheme == .tcp else { return .response(try await connection.request()) }
+                try await connection.checkOpen()
+                return .open
+            } catch { return .none }
+        }
+        return .none
+    }
+}
+
+extension ServiceOutline {
+    fileprivate var isTraefik: Bool { self["image"]?.contains(#/(^|\/)traefik([:@]|$)/#) ?? false }
+}

@@ -1,0 +1,98 @@
+import Foundation
+import LabCore
+import LabFile
+
+/// The report as one page without scripts, in the design of a lab's page.
+struct HTMLReport {
+    let report: SurvivalReport
+    /// The files that belong to the report, relative to the page.
+    let overrideFile: String?
+    let labFiles: [Trial: String]
+
+    /// Reads the style sheets that come with the programs.
+    static func style() throws -> String {
+        guard let folder = ShippedFiles.folder("page", with: "report.css") else {
+            throw LabError("the file page/report.css of Swarmlab is missing: install it again")
+        }
+        return try ["style.css", "report.css"].map { try String(contentsOf: folder.appending(path: $0), encoding: .utf8) }
+            .joined()
+    }
+
+    func text() throws -> String {
+        let state = report.exitStatus == 0 ? report.unprobed.isEmpty ? "survived" : "unknown" : "failed"
+        let page: Markup = """
+            <!DOCTYPE html>
+            <!-- \(ReportFiles.signature) -->
+            <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+            <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+            <title>Does \(report.stack.name) survive?</title><style>\(Markup(stringLiteral: try Self.style()))</style></head>
+            <body class="report"><header><h1>Does \(report.stack.name) survive?</h1><p id="notice">\(report.setting)</p></header>
+            <main><p class="conclusion \(state)">\(report.conclusion)</p>
+            \(list(report.objections + report.notes))
+            \(advice)
+            <h2>Trials</h2>
+            <p class="legend">\(legend)</p>
+            <div class="columns"><span></span><span></span><span>failed requests</span><span>outage</span><span>back after</span></div>
+            \(report.results.map(trial))
+            \(list(report.plan.twins.map { "Left out: \($0.trial.title), which cannot differ from \"\($0.same.title)\"" }))
+            </main></body></html>
+
+            """
+        return page.source
+    }
+
+    private func list(_ notes: [String]) -> Markup {
+        "<ul class=\"notes\">\(notes.map { note -> Markup in "<li>\(note)</li>" })</ul>"
+    }
+
+    private var legend: [Markup] {
+        let entries = [
+            ("good", "answered"), ("mixed", "some failed"), ("bad", "all failed"), ("starting", "task starts"),
+            ("running", "task runs"),
+            ("running broken", "broken release"),
+        ]
+        return entries.map {
+            #"<span><svg viewBox="0 0 20 12"><rect class="\#($0)" x="1" y="1" width="18" height="10" rx="2"/></svg>\#($1)</span>"#
+        }
+    }
+
+    private var advice: Markup {
+        guard !report.proofs.isEmpty else { return "" }
+        let cards: [Markup] = report.advice.map { advice in
+            let instructions: [Markup] = advice.instructions.map { "<pre>\($0)</pre>" }
+            return """
+                <section class="advice"><h3><code>\(advice.location)</code> \(advice.headline)</h3>
+                \(instructions)\(advice.proofs.map(comparison))</section>
+                """
+        }
+        let file: Markup = overrideFile.map { #"<p class="legend">The changes are in \#(link(to: $0))</p>"# } ?? ""
+        return "<h2>Advice</h2>\(file)\(cards)"
+    }
+
+    private func comparison(_ proof: Proof) -> Markup {
+        let span = max(proof.symptom.before.duration, proof.after.duration).seconds
+        let charts: [Markup] = [("Before", proof.symptom.before), ("After", proof.after)].map { title, result in
+            "<h4>\(title)</h4>\(TimelineChart(result: result, probes: report.survey.probes, minimum: span).markup)"
+        }
+        return "<details><summary>Tried: \(proof.comparison)</summary>\(charts)\(repetition(of: proof.symptom.trial))</details>"
+    }
+
+    private func trial(_ result: TrialResult) -> Markup {
+        let verdict = report.verdict(of: result)
+        let figures: [Markup] = report.figures(of: result).map { "<span>\($0)</span>" }
+        let events: [Markup] = result.timeline.events.map { "<li><time>\($0.time) s</time>\($0.text)</li>" }
+        let chart: Markup = result.error == nil ? TimelineChart(result: result, probes: report.survey.probes).markup : ""
+        return """
+            <section class="trial \(verdict.rawValue)">
+            <div class="columns"><b>\(verdict.rawValue)</b><h3>\(result.trial.title)</h3>\(figures)</div>
+            \(list(report.comments(on: result)))\(chart)
+            <details><summary>Events</summary><ol>\(events)</ol></details>\(repetition(of: result.trial))</section>
+            """
+    }
+
+    private func repetition(of trial: Trial) -> Markup {
+        labFiles[trial].map { #"<p class="legend">Repeat it: <code>lab run \#(link(to: $0))</code></p>"# } ?? ""
+    }
+
+    private func link(to file: String) -> Markup { #"<a href="./\#(file)">\#(file)</a>"# }
+}

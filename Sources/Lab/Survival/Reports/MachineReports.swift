@@ -1,0 +1,86 @@
+import Foundation
+import LabCore
+import LabFile
+
+extension SurvivalReport {
+    /// The report as JUnit XML, with a case for each trial. One without a probe is skipped, never passed.
+    package var junit: String {
+        var cases = plan.trials.enumerated().map { index, trial in
+            guard let result = results.first(where: { $0.trial == trial }) else {
+                return StepResult(number: index + 1, name: trial.title, verdict: .skipped("interrupted"))
+            }
+            let outcome: StepResult.Verdict =
+                switch verdict(of: result) {
+                case .survived: .passed
+                case .failed: .failed(failures(of: result).map { Mismatch(expected: "the stack to survive", actual: $0) })
+                case .unknown: .skipped("no probe asks the services concerned")
+                case .error: .error(result.error ?? "")
+                }
+            let figures = zip(["failed requests", "outage", "back after"], figures(of: result)).map { "\($0): \($1)" }
+            let advice = advice.filter { $0.proofs.contains { $0.symptom.before.trial == trial } }.map {
+                "\($0.location): \($0.headline)"
+            }
+            return StepResult(
+                number: index + 1, name: trial.title, verdict: outcome, duration: result.duration, tries: 1,
+                output: (figures + comments(on: result) + advice).joined(separator: "\n"))
+        }
+        if !objections.isEmpty {
+            let mismatches = objections.map { Mismatch(expected: "answers to the probes", actual: $0) }
+            cases.append(StepResult(number: cases.count + 1, name: "probes", verdict: .failed(mismatches)))
+        }
+        return JUnit.document(
+            RunReport(lab: stack.name, orchestrator: topology.orchestrator, started: started, duration: duration, results: cases))
+    }
+
+    /// The report as one JSON object. `docs/survive.md` describes its keys.
+    package func json() throws -> String {
+        let advice: [[String: Any]] = advice.map { advice in
+            let proofs: [[String: Any]] = advice.proofs.map {
+                [
+                    "trial": $0.symptom.trial.id, "changes": $0.remedies.map(\.change), "before": object(for: $0.symptom.before),
+                    "after": object(for: $0.after),
+                ]
+            }
+            return [
+                "file": advice.place?.file.path(from: .currentDirectory()) ?? NSNull(), "line": advice.place?.line ?? NSNull(),
+                "service": advice.remedy.service, "key": advice.remedy.key, "flaw": advice.headline,
+                "change": advice.remedy.change, "proofs": proofs,
+            ]
+        }
+        let report: [String: Any] = [
+            "stack": stack.name, "orchestrator": topology.orchestrator.rawValue, "engine": survey.engineVersion,
+            "light": topology.isLight,
+            "emulated": survey.isEmulated, "started": started.formatted(.iso8601), "seconds": Self.rounded(duration),
+            "exitStatus": Int(exitStatus),
+            "probes": survey.probes.map { ["service": $0.service, "url": $0.url] }, "unprobed": unprobed, "homes": layout.homes,
+            "trials": results.map(object), "leftOut": plan.twins.map { ["id": $0.trial.id, "sameAs": $0.same.id] },
+            "advice": advice,
+            "notes": notes + objections,
+        ]
+        let data = try JSONSerialization.data(
+            withJSONObject: report, options: [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes])
+        return String(decoding: data, as: UTF8.self)
+    }
+
+    private func object(for result: TrialResult) -> [String: Any] {
+        func value(_ end: TrialResult.End) -> Any {
+            switch end {
+            case .after(let time): Self.rounded(time)
+            case .withNode: "withNode"
+            case .never: "never"
+            }
+        }
+        var object: [String: Any] = ["id": result.trial.id, "title": result.trial.title, "verdict": verdict(of: result).rawValue]
+        object["error"] = result.error
+        guard result.error == nil else { return object }
+        return object.merging([
+            "requests": result.tally.sent, "failedRequests": result.tally.failed,
+            "outage": result.tally.sent == 0 ? NSNull() : value(result.outage),
+            "backAfter": value(result.back),
+            "damages": result.damages.map { ["kind": $0.kind.rawValue, "service": $0.service, "text": $0.text] },
+            "events": result.timeline.events.map { ["time": Self.rounded(.seconds($0.time)), "text": $0.text] as [String: Any] },
+        ]) { $1 }
+    }
+
+    private static func rounded(_ time: Duration) -> Decimal { Decimal(Int((time.seconds * 10).rounded())) / 10 }
+}

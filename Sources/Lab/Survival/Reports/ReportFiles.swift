@@ -1,0 +1,121 @@
+import Foundation
+import LabCompose
+import LabFile
+import MachineCore
+
+/// Writes the page, the override file and the labs of a report into a folder. It only replaces files that an earlier report has left.
+package struct ReportFiles {
+    /// The words in the first lines of each file by which a later run knows it.
+    static let signature = "Written by lab try --survive, and replaced by its next run."
+
+    private let folder: URL
+    private let inputs: Set<String>
+
+    /// - Parameter inputs: the Compose files. An earlier override among them stays as it is.
+    /// - Throws: ``LabError`` if the report could not be written, which is better known before the trials.
+    package init(in folder: URL, inputs: [URL]) throws {
+        self.folder = folder.absoluteURL
+        self.inputs = Set(inputs.map { $0.absoluteURL.resolvingSymlinksInPath().path })
+        _ = try HTMLReport.style()
+        try? FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+        guard !folder.isFile, FileManager.default.isWritableFile(atPath: folder.path) else {
+            throw LabError("cannot write the report to the folder \(folder.path): choose another one with --output")
+        }
+    }
+
+    /// - Returns: sentences that name the files.
+    package func write(_ report: SurvivalReport) throws -> [String] {
+        let name = freeName()
+        let (page, override, labs) = ("\(name).html", "\(name).override.yaml", "\(name)-labs")
+        var lines: [String] = []
+        let changes = report.advice.filter { !$0.remedy.override.removesKeys }
+        if !changes.isEmpty {
+            try save(try overrideText(changes, for: report.stack), as: override)
+            let files = (report.files + [folder.appending(path: override)]).map { "-c " + $0.path(from: .currentDirectory()) }
+            lines.append(
+                "Wrote \(shown(override)), for: docker stack deploy \(files.joined(separator: " ")) \(report.stack.name)")
+            if let version = Self.outdatedVersion(of: report.stack) {
+                lines.append(
+                    "First change \"version: \(version)\" to \"\(Self.version)\" in your files, because that version lacks some of these keys"
+                )
+            }
+        }
+
+        let labFolder = folder.appending(path: labs)
+        for file in contents(of: labFolder) where isReplaceable(file) { try FileManager.default.removeItem(at: file) }
+        let findings = FindingLab.all(in: report, folder: labFolder)
+        var labFiles: [Trial: String] = [:]
+        for finding in findings {
+            try FileManager.default.createDirectory(at: labFolder, withIntermediateDirectories: true)
+            labFiles[finding.trial] = "\(labs)/\(finding.name).yaml"
+            try save(try finding.text(), as: "\(labs)/\(finding.name).yaml")
+        }
+        if let first = findings.first {
+            try save(try first.placement(), as: "\(labs)/\(FindingLab.placementFile)")
+            let light = report.topology.isLight ? " --light" : ""
+            lines.append("Wrote a lab for each finding, such as: lab run\(light) \(shown("\(labs)/\(first.name).yaml"))")
+        } else {
+            rmdir(labFolder.path)
+        }
+
+        try save(
+            try HTMLReport(report: report, overrideFile: changes.isEmpty ? nil : override, labFiles: labFiles).text(), as: page)
+        return lines + ["Wrote \(shown(page)), with a time line of each trial"]
+    }
+
+    // MARK: The override
+
+    /// The first version of the format that has all keys of remedies.
+    private static let version = "3.8"
+
+    /// Returns the version of the user's file, if `docker stack deploy` refuses keys of remedies with it.
+    private static func outdatedVersion(of stack: Stack) -> String? {
+        stack.version.flatMap { $0.wholeMatch(of: #/[12](\.\d+)?|3\.[0-6]/#) == nil ? nil : $0 }
+    }
+
+    private func overrideText(_ changes: [Advice], for stack: Stack) throws -> String {
+        let comments =
+            [Self.signature]
+            + changes.flatMap {
+                ["", "\($0.location): \($0.headline)"] + ($0.instructions + $0.proofs.map(\.comparison)).map { "  " + $0 }
+            }
+        // Docker's client wants the same version in all files.
+        let version = Self.outdatedVersion(of: stack) == nil ? stack.version : Self.version
+        return Self.comment(comments) + (try StackOverride(changes.map(\.remedy.override)).text(version: version))
+    }
+
+    static func comment(_ lines: [String]) -> String { lines.map { $0.isEmpty ? "#\n" : "# \($0.printableLine)\n" }.joined() }
+
+    // MARK: Files
+
+    /// Returns `survive`, or `survive-2` and so on if files of the user have that name.
+    private func freeName() -> String {
+        let names = (1...).lazy.map { $0 == 1 ? "survive" : "survive-\($0)" }
+        return names.first { name in
+            let labs = folder.appending(path: "\(name)-labs")
+            let files = ["\(name).html", "\(name).override.yaml"].map { folder.appending(path: $0) } + contents(of: labs)
+            return !labs.isFile && files.allSatisfy(isReplaceable)
+        } ?? "survive"
+    }
+
+    private func contents(of folder: URL) -> [URL] {
+        (try? FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: nil)) ?? []
+    }
+
+    private func isReplaceable(_ file: URL) -> Bool {
+        guard FileManager.default.fileExists(atPath: file.path) else { return true }
+        guard !inputs.contains(file.resolvingSymlinksInPath().path), file.isFile,
+            let handle = FileHandle(forReadingAtPath: file.path)
+        else { return false }
+        defer { try? handle.close() }
+        return String(decoding: (try? handle.read(upToCount: 200)) ?? Data(), as: UTF8.self).contains(Self.signature)
+    }
+
+    private func shown(_ name: String) -> String { folder.appending(path: name).path(from: .currentDirectory()) }
+
+    private func save(_ text: String, as name: String) throws {
+        do { try Data(text.utf8).write(to: folder.appending(path: name), options: .atomic) } catch {
+            throw LabError("cannot write \(shown(name)): \(error.localizedDescription)")
+        }
+    }
+}

@@ -1,0 +1,32 @@
+import MachineCore
+
+extension SurvivalReport {
+    /// The report for a terminal. Names and messages of services contain no control characters.
+    package var text: String {
+        var lines = ["\(stack.name) on \(setting)", ""]
+        let rows = results.map {
+            [(verdict(of: $0) == .survived ? "ok" : verdict(of: $0) == .unknown ? "?" : "FAIL"), $0.trial.title.printableLine]
+                + figures(of: $0)
+        }
+        let table = [["", "", "failed requests", "outage", "back after"]] + rows
+        let widths = table[0].indices.map { column in table.map { $0[column].count }.max() ?? 0 }
+        for (row, comments) in zip(table, [[]] + results.map(comments)) where !results.isEmpty {
+            let cells = row.enumerated().map { column, cell in
+                let padding = String(repeating: " ", count: widths[column] - cell.count)
+                return column < 2 ? cell + padding : padding + cell
+            }
+            lines.append((cells + (comments.isEmpty ? [] : [comments.joined(separator: "; ")])).joined(separator: "  "))
+        }
+        if !plan.twins.isEmpty {
+            lines.append("Left out, because they cannot differ: " + plan.twins.map(\.trial.id).joined(separator: ", "))
+        }
+        for advice in advice {
+            lines += ["", "\(advice.location)  \(advice.headline)"]
+            lines += (advice.instructions.map { "change  \($0)" } + advice.proofs.map { "tried   \($0.comparison)" }).map {
+                "    " + $0
+            }
+        }
+        lines += [""] + notes + objections + [conclusion]
+        return lines.map(\.printableLine).joined(separator: "\n")
+    }
+}

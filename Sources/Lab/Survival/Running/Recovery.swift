@@ -1,0 +1,94 @@
+import DockerAPI
+import LabCore
+
+/// Judges from samples whether a swarm has replaced the tasks that it lost, is still at work, or has given up.
+struct Recovery {
+    struct Goal {
+        /// The numbers of running tasks, by the names of services in the swarm.
+        var tasks: [String: Int]
+        /// The IDs of tasks that have to be replaced. Managers list them as running until they learn otherwise.
+        var doomed: Set<String> = []
+        /// A node whose loss the managers have to notice.
+        var lostNode: String?
+        /// A node that has to be ready again.
+        var returningNode: String?
+        /// A service whose update has to reach its end, good or bad.
+        var released: String?
+    }
+
+    let goal: Goal
+    /// The reasons why services lack tasks, by their names.
+    private(set) var lacking: [String: String] = [:]
+    /// The time from which the goal has held; nil while it does not.
+    private(set) var completeSince: Double?
+    /// The last time at which the swarm did something, or had something to do.
+    private(set) var lastProgress: Double
+    /// True if the update of the released service has ended, and left the broken release in place.
+    private(set) var keepsRelease = false
+    /// The states of tasks, by their IDs.
+    private var states: [String: String] = [:]
+    /// The numbers of failures since the first sample, by service and replica.
+    private var failures: [[String]: Int] = [:]
+
+    /// A replica that has failed this often is in a loop, and its restarts are no progress.
+    private static let maxFailures = 3
+
+    init(_ goal: Goal, at time: Double) { (self.goal, lastProgress) = (goal, time) }
+
+    var isLooping: Bool { failures.values.contains { $0 >= Self.maxFailures } }
+
+    mutating func observe(_ sample: SwarmSample, at time: Double) {
+        let release = goal.released.flatMap(sample.service)
+        keepsRelease = ["paused", "completed"].contains(release?.updateStatus?.state)
+        let isReleasing =
+            release != nil && !keepsRelease && !["rollback_completed", "rollback_paused"].contains(release?.updateStatus?.state)
+        let isUnnoticed = sample.nodes.contains {
+            $0.hostname == goal.lostNode && $0.status.state != "down" || $0.hostname == goal.returningNode && !$0.isReady
+        }
+        lacking = goal.tasks.reduce(into: [:]) { lacking, entry in
+            let count = sample.running(entry.key).count { !goal.doomed.contains($0.id) && !$0.isBroken }
+            if count < entry.value {
+                lacking[entry.key] = "\(count) of \(entry.value) tasks: \(reason(for: entry.key, in: sample))"
+            }
+        }
+        completeSince = lacking.isEmpty && !isReleasing && !isUnnoticed ? completeSince ?? time : nil
+
+        let stopped = sample.services.filter {
+            $0.updateStatus?.state?.hasSuffix("paused") == true || keepsRelease && $0.id == release?.id
+        }
+        let isFirst = states.isEmpty
+        var isBusy = isUnnoticed
+        for service in sample.services where goal.tasks[service.spec.name ?? ""] != nil && !stopped.contains(service) {
+            let tasks = sample.tasks.filter { $0.serviceID == service.id }
+            // An update that starts first waits for ever if its next task has no place.
+            let isBlocked = tasks.contains(where: \.isBlocked)
+            if !isBlocked, ["updating", "rollback_started"].contains(service.updateStatus?.state) { isBusy = true }
+            for task in tasks {
+                let (replica, state) = ([service.id, sample.replica(of: task)], task.status.state)
+                let hasChanged = states.updateValue(state, forKey: task.id) != state
+                if hasChanged, task.hasEnded, !isFirst { failures[replica, default: 0] += 1 }
+                guard failures[replica, default: 0] < Self.maxFailures, !sample.isOnLostNode(task) else { continue }
+                let isStarting = task.isWanted && state != "running" && !task.isBlocked
+                let isEnding = state == "running" && (!task.isWanted || goal.doomed.contains(task.id) && !isBlocked)
+                if hasChanged || isStarting || isEnding { isBusy = true }
+            }
+        }
+        if isBusy { lastProgress = time }
+    }
+
+    private func reason(for name: String, in sample: SwarmSample) -> String {
+        guard let service = sample.service(name) else { return "the service is gone" }
+        let tasks = sample.tasks.filter { $0.serviceID == service.id }
+        if let error = tasks.first(where: \.isBlocked)?.status.error { return String(error.prefix(200)) }
+        switch service.updateStatus?.state {
+        case "paused": return "its update is paused"
+        case "rollback_paused": return "its rollback is paused"
+        case "updating", "rollback_started": return "its update does not end"
+        default: break
+        }
+        if tasks.contains(where: { $0.isWanted && $0.isBroken }) { return "the swarm keeps the broken release" }
+        guard tasks.contains(where: { $0.isWanted && $0.status.state != "running" }) else { return "the swarm starts no new one" }
+        let last = tasks.filter(\.hasEnded).max { $0.version.index < $1.version.index }
+        return last?.status.error.map { "they keep failing (\($0.prefix(200)))" } ?? "they do not start"
+    }
+}

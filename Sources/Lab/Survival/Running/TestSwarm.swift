@@ -1,0 +1,137 @@
+import DockerAPI
+import Foundation
+import LabCompose
+import LabCore
+import LabFile
+import MachineCore
+import Processes
+
+/// A swarm that runs one trial after the other, each on a new deployment of the stack.
+actor TestSwarm {
+    nonisolated let lab: Workspace
+    private let stack: Stack
+    private let layout: Layout
+    private let options: LabUp.Options
+    private let timeout: Duration
+    /// False while the machines are missing, and after their faults.
+    private var isIntact = false
+    /// The stack with the images of this swarm's registry.
+    private var prepared: Stack?
+    private var hasCheckpoint = false
+
+    private static let checkpoint = "empty"
+
+    /// - Parameter timeout: for the services to start.
+    init(_ lab: Workspace, stack: Stack, layout: Layout, options: LabUp.Options, timeout: Duration) {
+        (self.lab, self.stack, self.layout, self.options, self.timeout) = (lab, stack, layout, options, timeout)
+    }
+
+    /// Deploys the stack on healthy nodes without containers and volumes.
+    ///
+    /// - Parameter changes: settings on top of the stack's own.
+    /// - Returns: the services with these changes, and their state.
+    func deploy(with changes: StackOverride = .init()) async throws -> (services: [ServiceOutline], status: StackStatus) {
+        // Only the first deployment has news for the user.
+        let lab = prepared == nil ? lab : lab.quiet
+        var stack = try await reset(lab)
+        stack.apply(changes)
+        let services = ServiceOutline.all(in: stack)
+        var layout = layout
+        layout.place(services)
+        stack.apply(layout.override)
+        stack.apply(ProbeSearch.directPorts(for: services))
+
+        let swarm = try await lab.fleet.swarm(of: layout.leader)
+        try await label(layout, in: swarm, isOpen: false)
+        try await StackDeployment(lab, stack: stack, timeout: timeout).submit(stack, on: layout.leader, anew: true)
+        try await waitForPlaces(in: swarm)
+        try await label(layout, in: swarm, isOpen: true)
+        var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
+        let status = try await wait.run()
+        isIntact = true
+        return (services, status)
+    }
+
+    /// Notes that the next trial cannot use these machines as they are.
+    func spoil() { isIntact = false }
+
+    /// Removes the machines before the lab goes down, so that all swarms can do that at once.
+    func removeMachines() async throws {
+        try await forEachConcurrently(layout.nodes.map(\.name), limit: options.parallel) { [lab] in try await lab.fleet.remove($0)
+        }
+    }
+
+    /// Returns the prepared stack. Virtual machines rewind. Light ones are cleared, or created anew after a fault.
+    private func reset(_ lab: Workspace) async throws -> Stack {
+        let wasIntact = isIntact
+        isIntact = false
+        if let prepared, hasCheckpoint {
+            _ = try await LabCheckpoints(lab, timeout: options.timeout).rewind(to: Self.checkpoint)
+            return prepared
+        }
+        if let prepared, wasIntact {
+            try await StackDeployment(lab, stack: prepared, timeout: timeout).removeEarlier(on: layout.leader)
+            try await onAllNodes(ShellScript(PackageResources.clear_node_sh).text)
+            return prepared
+        }
+        if try lab.store.load(lab.name) != nil {
+            try await removeMachines()
+            try await FaultList(lab).heal()
+        }
+        _ = try await LabUp(lab, options: options).run()
+        let stack =
+            if let prepared { prepared } else {
+                try await StackDeployment(lab, stack: stack, timeout: timeout).prepare(on: layout.leader)
+            }
+        prepared = stack
+        // No figure includes a download. The services report missing images.
+        try await onAllNodes(
+            "for image in \(ShellWord.quote(all: stack.images)); do docker pull --quiet -- \"$image\" || :; done")
+        if !lab.topology.isLight {
+            try await LabCheckpoints(lab.quiet).create(Self.checkpoint, replaces: true, whenIdle: true)
+            hasCheckpoint = true
+        }
+        return stack
+    }
+
+    private func onAllNodes(_ script: String) async throws {
+        try await forEachConcurrently(layout.nodes.map(\.name), limit: 8) { [lab] in
+            _ = try await lab.output(of: script, on: $0, timeout: .seconds(1800))
+        }
+    }
+
+    private func label(_ layout: Layout, in swarm: any SwarmClient, isOpen: Bool) async throws {
+        for node in try await swarm.nodes() {
+            guard let planned = layout.nodes.first(where: { $0.name == node.hostname }) else { continue }
+            let labels = layout.labels(of: planned, isOpen: isOpen)
+            try await swarm.updateNode(node.id) { ($0.labels, $0.availability) = (labels, "active") }
+        }
+    }
+
+    /// Waits until each task has a node, or the swarm has found none among the planned ones.
+    private func waitForPlaces(in swarm: any SwarmClient) async throws {
+        let deadline = SuspendingClock.now + .seconds(30)
+        let wanted = try await swarm.services().compactMap { service in
+            service.spec.mode?.replicated.map { (service.id, Int(clamping: $0.replicas ?? 1)) }
+        }
+        while .now < deadline {
+            let decided = try await swarm.tasks().filter { $0.nodeID?.isEmpty == false || $0.isBlocked }
+            if wanted.allSatisfy({ id, count in decided.count { $0.serviceID == id } >= count }) { return }
+            try await Task.sleep(for: .milliseconds(200))
+        }
+    }
+}
+
+extension Workspace {
+    /// Runs a script with bash on a machine, and returns the lines of its output.
+    ///
+    /// - Throws: ``LabError`` if it fails.
+    func output(of script: String, on machine: String, timeout: Duration = .seconds(120)) async throws -> [String] {
+        let result = try await fleet.run("bash", on: machine, input: Data(script.utf8), timeout: timeout, output: { _, _ in })
+        guard result.succeeded else {
+            throw LabError(
+                "\(machine): \(result.errorText.nonEmptyLines.last?.prefix(300) ?? "a command ended with \(result.status)")")
+        }
+        return result.text.nonEmptyLines
+    }
+}

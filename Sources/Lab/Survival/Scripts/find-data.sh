@@ -1,0 +1,23 @@
+# shellcheck shell=bash
+# find-data CONTAINER PATH...: prints "named PATH" or "anonymous PATH" for each mount with data. The arguments are the writable mounts of
+# the Compose file. A folder whose files are older than the container is a configuration.
+set -eu
+container=$1
+shift
+created=$(docker inspect --format '{{.Created}}' "$container")
+docker inspect --format '{{range .Mounts}}{{if .RW}}{{printf "%s\t%s\t%s\t%s\n" .Type (or .Name "-") .Source .Destination}}{{end}}{{end}}' \
+    "$container" | while IFS=$'\t' read -r type name source target; do
+    kind=named is_declared=no
+    [[ ! $name =~ ^[0-9a-f]{64}$ ]] || kind=anonymous
+    for path; do [ "${path%/}" != "$target" ] || is_declared=yes; done
+    case $type-$kind-$is_declared in
+        volume-named-yes) ;;
+        volume-anonymous-yes | bind-named-yes)
+            sudo test -d "$source" || continue
+            [ -n "$(sudo find "$source" -maxdepth 0 -empty)$(sudo find "$source" -type f -newermt "$created" -print -quit)" ] || continue
+            ;;
+        volume-anonymous-no) [ -n "$(sudo find "$source" -type f -newermt "$created" -print -quit)" ] || continue ;;
+        *) continue ;;
+    esac
+    echo "$kind $target"
+done

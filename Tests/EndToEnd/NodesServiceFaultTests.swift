@@ -124,6 +124,20 @@ struct NodesServiceFaultTests {
         }
     }
 
+    @Test(arguments: Orchestrator.underTest)
+    func `the tasks of other nodes outlive the leader`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 3)
+        try await cluster[1].sh(
+            "docker service create -q --name web --replicas 2 --constraint node.hostname!=node-1 \(Self.sleeper)")
+        let before = try await cluster[2].sh("docker service ps -q web")
+        try await cluster.powerOff([cluster[1]])
+        try await eventually("the new leader has given up on the old one", within: .seconds(90)) {
+            try await cluster[2].sh("docker node inspect -f '{{.Status.State}}' node-1") == "down"
+        }
+        try await Task.sleep(for: .seconds(2))
+        #expect(try await cluster[2].sh("docker service ps -q web") == before)
+    }
+
     @Test(arguments: Orchestrator.swarmdOnly)
     func `a new leader continues an update`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 3)

@@ -53,6 +53,8 @@ public enum SwarmTLS {
         var configuration = base
         configuration.minimumTLSVersion = .tlsv13
         configuration.applicationProtocols = applicationProtocols
+        // A dead leader never confirms the end of a connection, and its successor gives nodes only seconds to arrive.
+        configuration.shutdownTimeout = .milliseconds(100)
         return configuration
     }
 

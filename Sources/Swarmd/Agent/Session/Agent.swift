@@ -46,6 +46,8 @@ public struct Agent: Sendable {
     private enum Outcome {
         /// The session was established, and has ended.
         case ended
+        /// The leader has stopped sending heartbeats.
+        case silent
         /// Another manager is the leader; nil if there is none.
         case notLeader(String?)
         case unreachable(String)
@@ -73,6 +75,11 @@ public struct Agent: Sendable {
                 await host.sessionChanged(error: "the session with manager \(address) has ended")
                 // Usually the same manager is still the leader, or is restarting.
                 try await Task.sleep(for: .milliseconds(50))
+            case .silent:
+                delay = timing.retryDelay.first
+                await host.sessionChanged(error: "the session with manager \(address) has ended")
+                // A machine without power refuses nothing. Until that connection has timed out, the next leader counts this node as down.
+                untried = [address] + (await host.managers().filter { $0 != address }.shuffled())
             case .notLeader(let leader?) where !wasHint && leader != address:
                 hint = leader
             case .notLeader:
@@ -130,7 +137,7 @@ public struct Agent: Sendable {
             switch outcome {
             case .removed, .refused: false
             case .notLeader(let named): named == address || leader.hasStoppedEarly
-            case .ended, .unreachable: leader.hasStoppedEarly
+            case .ended, .silent, .unreachable: leader.hasStoppedEarly
             }
         guard isFirstRelease, !Task.isCancelled else { return outcome }
         return await session(with: address, .json, LeaderMessages())
@@ -172,7 +179,7 @@ public struct Agent: Sendable {
                     try await Task.sleep(for: rest)
                 }
                 logger.notice("heartbeat timeout of the leader", metadata: ["manager": "\(address)"])
-                return .ended
+                return .silent
             }
             defer { group.cancelAll() }
             return try await group.next() ?? .ended

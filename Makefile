@@ -17,7 +17,7 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 # Test environments need root. Everything is built as the user.
 AS_ROOT = scripts/as-root
 
-.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-servers test-servers-long test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-servers bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
+.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-servers test-servers-long test-survival test-survival-long test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-servers bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
@@ -177,6 +177,13 @@ test-servers: test-build ## test versions of Docker, provisioning, shared folder
 
 test-servers-long: test-build ## test two dozen of Debian's packages, and disks and folders of virtual machines
 	$(AS_ROOT) scripts/test/servers --long
+
+test-survival test-survival-long: export SWARMLAB_SWARMD = $(TESTED)/swarmd
+test-survival: test-build ## test a few trials of lab try --survive
+	$(AS_ROOT) scripts/test/survival
+
+test-survival-long: test-build ## test all trials on stacks with planted flaws, and the labs of their findings
+	$(AS_ROOT) scripts/test/survival --long
 
 test-pytest: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-pytest: test-build ## test own images and stacks, and the example of pytest-swarmlab

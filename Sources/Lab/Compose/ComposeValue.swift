@@ -88,7 +88,7 @@ package enum ComposeValue: Sendable, Hashable {
     /// - Parameter quotesWords: false leaves out the quotes around texts that every version of YAML reads as texts.
     func node(quotesWords: Bool) -> Node {
         func scalar(_ text: String) -> Node {
-            let isWord = !quotesWords && text.wholeMatch(of: #/(?!(?i)(true|false|null|yes|off)$)[A-Za-z][\w-]{2,}/#) != nil
+            let isWord = !quotesWords && text.wholeMatch(of: #/(?!(?i)(true|false|null|yes|no|on|off)$)[A-Za-z][\w-]+/#) != nil
             return Node(text, Tag(.str), isWord ? .plain : .doubleQuoted)
         }
         return switch self {

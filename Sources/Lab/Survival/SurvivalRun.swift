@@ -4,6 +4,7 @@ import LabCore
 import LabFile
 import LabHosts
 import MachineCore
+import Synchronization
 
 /// Finds out whether a stack survives updates and faults, and which changes help it.
 package struct SurvivalRun: Sendable {
@@ -60,10 +61,11 @@ package struct SurvivalRun: Sendable {
         try await all.removeAbandoned(stack.name)
         let before = try await HostReport.ofThisComputer()
         try await withSwarms(0..<1) { first in
-            let (services, status) = try await first[0].deploy()
+            let status = try await first[0].deploy(for: nil)
             guard status.isComplete else { return try await refused(status, first[0].lab) }
             let survey = try await Survey(
-                of: first[0].lab, services: services, status: status, wishes: options.probes, timeout: options.timeout)
+                of: first[0].lab, services: ServiceOutline.all(in: stack), status: status, wishes: options.probes,
+                timeout: options.timeout)
             let plan = try TrialPlan(services: survey.services, layout: layout, only: options.only)
             let room = Self.room(
                 before: before, after: try await HostReport.ofThisComputer(), for: first[0].lab.topology, survey: survey)
@@ -79,8 +81,15 @@ package struct SurvivalRun: Sendable {
                 maxOutage: options.maxOutage,
                 started: start)
             try await withSwarms(1..<count) { others in
-                let pool = SwarmPool(first + others, survey: survey, timeout: options.timeout, events: labs.events)
-                await fill(&report, using: pool)
+                // Creating machines would slow the first trials down.
+                let created = await Self.completed(others) {
+                    try await $0.create(); return $0
+                }
+                if created.count < others.count, !Task.isCancelled {
+                    labs.events(.note("Only \((created.count + 1).counted("swarm")) could be created"))
+                }
+                let pool = SwarmPool(first + created, survey: survey, timeout: options.timeout, events: labs.events)
+                (report.results, report.proofs) = await Self.results(of: plan, survey: survey, on: pool)
                 (report.isInterrupted, report.duration) = (Task.isCancelled, .seconds(Date().timeIntervalSince(start)))
                 try finished(report)
                 // Taking each lab down would remove its machines, too, but one lab after the other.
@@ -91,35 +100,40 @@ package struct SurvivalRun: Sendable {
         }
     }
 
-    /// Adds the results of the trials, then the proofs of advice, until the task is cancelled.
-    private func fill(_ report: inout SurvivalReport, using pool: SwarmPool) async {
-        let (plan, survey) = (report.plan, report.survey)
-        pool.expect(plan.trials.count, for: "trials")
-        report.results = await Self.completed(plan.trials) { try await pool.run($0) }
-        guard !Task.isCancelled else { return }
-
-        let symptoms = survey.services.flatMap { Symptom.all(of: $0, in: report.results, twins: plan.twins, survey: survey) }
-        guard !symptoms.isEmpty else { return }
-        pool.expect(symptoms.map(\.maxAttempts).reduce(0, +), for: "advice")
-        report.proofs = await Self.completed(symptoms) { symptom in
-            var attempts = 0
-            let proof = try await Proof.find(for: symptom) { trial, changes in
-                attempts += 1
-                return try await pool.run(trial, with: changes)
+    /// Does the trials and proves their advice, until the task is cancelled. The trials of services come first, so that their advice, whose
+    /// attempts follow each other, can be tried beside the trials of nodes.
+    private static func results(of plan: TrialPlan, survey: Survey, on pool: SwarmPool) async -> ([TrialResult], [Proof]) {
+        @Sendable func prove(_ symptoms: [Symptom]) async -> [Proof] {
+            pool.expect(symptoms.map(\.maxAttempts).reduce(0, +))
+            return await completed(symptoms) { symptom in
+                var attempts = 0
+                let proof = try await Proof.find(for: symptom) { trial, changes in
+                    attempts += 1
+                    return try await pool.run(trial, with: changes)
+                }
+                pool.expect(attempts - symptom.maxAttempts)
+                return proof
             }
-            if attempts < symptom.maxAttempts { pool.skip(symptom.maxAttempts - attempts) }
-            return proof
         }
+        pool.expect(plan.trials.count)
+        let first = await completed(plan.trials.filter { $0.service != nil }) { try await pool.run($0) }
+        async let early = prove(
+            survey.services.flatMap { Symptom.ofRollouts(of: $0, in: first, twins: plan.twins, survey: survey) })
+        let all = first + (await completed(plan.trials.filter { $0.service == nil }, limit: pool.size) { try await pool.run($0) })
+        let late = await prove(survey.services.flatMap { Symptom.ofFaults(of: $0, in: all, survey: survey) })
+        return (all, await early + late)
     }
 
-    /// Works on all elements at once, and returns the results that were complete before a cancellation, in order.
+    /// Works on the elements at once, and returns the results that were complete before a cancellation, in order.
     private static func completed<Element: Sendable, Result: Sendable>(
-        _ elements: [Element], _ work: @escaping @Sendable (Element) async throws -> Result?
+        _ elements: [Element], limit: Int = .max, _ work: @escaping @Sendable (Element) async throws -> Result?
     ) async -> [Result] {
-        await withTaskGroup(of: (Int, Result?).self) { group in
-            for (index, element) in elements.enumerated() { group.addTask { (index, try? await work(element)) } }
-            return await group.reduce(into: []) { $0.append($1) }.sorted { $0.0 < $1.0 }.compactMap(\.1)
+        let results = Mutex<[Int: Result]>([:])
+        try? await forEachConcurrently(Array(elements.indices), limit: min(limit, elements.count)) { index in
+            guard !Task.isCancelled, let result = try? await work(elements[index]) else { return }
+            results.withLock { $0[index] = result }
         }
+        return results.withLock { $0.sorted { $0.key < $1.key }.map(\.value) }
     }
 
     /// Locks a lab for each number. Its machines appear with its first deployment, and go when `body` has ended.
@@ -145,7 +159,7 @@ package struct SurvivalRun: Sendable {
         let machines = topology.machines.count
         // An update that starts first runs twice as many tasks.
         let memory = max(2 * (before.freeMemory - after.freeMemory), machines * (topology.isLight ? 250 : 1024))
-        let machinesPerProcessor = topology.isLight ? 9 : survey.isEmulated ? 1 : 3
+        let machinesPerProcessor = topology.isLight ? 6 : survey.isEmulated ? 1 : 3
         let byProcessors = after.processors * machinesPerProcessor / max(machines, survey.services.count / 2)
         return max(1, min(1 + (after.freeMemory - 1024) / memory, byProcessors, 16))
     }

@@ -22,6 +22,8 @@ public struct ServiceWait {
     private let lab: Workspace
     private let selection: Selection
     private let deadline: SuspendingClock.Instant
+    /// False if tasks count as soon as they run, because the same services have proved that they stay.
+    package var hasProbation = true
     private var manager: String?
     /// The instants at which tasks were first seen running, by their IDs.
     private var starts: [String: SuspendingClock.Instant] = [:]
@@ -93,7 +95,9 @@ public struct ServiceWait {
                 }
             }
         }
-        var status = StackStatus(services: services, tasks: tasks, replicas: replicas) { now - starts[$0.id, default: now] }
+        var status = StackStatus(services: services, tasks: tasks, replicas: replicas) {
+            hasProbation ? now - starts[$0.id, default: now] : .seconds(3600)
+        }
         status.services += missing
         return status
     }

@@ -36,7 +36,9 @@ struct Remedies {
     /// - Parameter replaces: true if the service's own check has passed a release that does not answer.
     func healthCheck(replaces: Bool = false) -> Remedy? {
         let isChecked = survey.checked.contains(service.name)
-        guard replaces || !isChecked, let command = survey.checkCommands[service.name] else { return nil }
+        guard replaces || !isChecked, survey.isProbed(service.name), let command = survey.checkCommands[service.name] else {
+            return nil
+        }
         let start = Int((survey.startTime * (survey.isEmulated ? 3 : 1) * 1.5).seconds.rounded())
         var settings: [String: ComposeValue] = [
             "healthcheck.test": .list([.text("CMD-SHELL"), .text(command)]),

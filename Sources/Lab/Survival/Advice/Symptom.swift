@@ -36,80 +36,87 @@ struct Symptom: Sendable {
 }
 
 extension Symptom {
-    /// Returns the symptoms of a service for which there are remedies.
+    /// Returns nil if there is no remedy.
+    private init?(
+        _ service: ServiceOutline, _ result: TrialResult, as trial: Trial? = nil, _ kinds: Set<Damage.Kind>,
+        countsRequests: Bool = false,
+        _ remedies: [Remedy?]
+    ) {
+        // A key that the user has written is a more likely cause than a default.
+        let candidates = remedies.compactMap(\.self).sorted { !service.has($0.key) && service.has($1.key) }
+        guard !candidates.isEmpty else { return nil }
+        self.init(
+            service: service.name, trial: trial ?? result.trial, before: result, kinds: kinds, countsRequests: countsRequests,
+            candidates: candidates)
+    }
+
+    /// Returns the symptoms of a service in its update, its rollback and its broken release.
     ///
     /// - Parameter twins: the trials that were left out, each with the one that stands for it.
-    static func all(of service: ServiceOutline, in results: [TrialResult], twins: [(trial: Trial, same: Trial)], survey: Survey)
-        -> [Symptom]
-    {
+    static func ofRollouts(
+        of service: ServiceOutline, in results: [TrialResult], twins: [(trial: Trial, same: Trial)], survey: Survey
+    ) -> [Symptom] {
         let remedies = Remedies(service: service, survey: survey)
-        let results = results.filter { $0.error == nil }
-        var symptoms: [Symptom] = []
-        func has(_ result: TrialResult, _ kind: Damage.Kind) -> Bool {
-            result.damages.contains { $0.service == service.name && $0.kind == kind }
-        }
-        func add(
-            _ result: TrialResult, as trial: Trial? = nil, _ kinds: Set<Damage.Kind>, countsRequests: Bool,
-            _ candidates: [Remedy?]
-        ) {
-            // A key that the user has written is a more likely cause than a default.
-            let all = candidates.compactMap(\.self).sorted { !service.has($0.key) && service.has($1.key) }
-            guard !all.isEmpty else { return }
-            symptoms.append(
-                Symptom(
-                    service: service.name, trial: trial ?? result.trial, before: result, kinds: kinds,
-                    countsRequests: countsRequests, candidates: all))
-        }
-        func result(of kind: Trial.Kind) -> TrialResult? {
+        return [Trial.Kind.release, .update, .rollback].compactMap { kind in
             let trial = Trial(kind: kind, subject: service.name)
-            return results.first { $0.trial == (twins.first { $0.trial == trial }?.same ?? trial) }
+            guard let result = results.first(where: { $0.trial == (twins.first { $0.trial == trial }?.same ?? trial) }) else {
+                return nil
+            }
+            let (config, spans) = (
+                kind == .rollback ? "rollback_config" : "update_config",
+                result.timeline.spans.filter { $0.service == service.name }
+            )
+            let order = result.tally.outage > .zero ? [remedies.oneAtATime(config), remedies.startFirst(config)] : []
+            let isDown = result.has(.down, in: service)
+            if kind == .release {
+                guard isDown || result.has(.paused, in: service) || result.tally.outage > .seconds(1) else { return nil }
+                let check = remedies.healthCheck(replaces: spans.contains { $0.isBroken && $0.started != nil })
+                let blocked = spans.contains { $0.isBroken && $0.node == nil } ? remedies.stopFirst(config) : nil
+                return Symptom(
+                    service, result, [.down, .paused], countsRequests: true,
+                    order + [blocked, remedies.noToleratedFailures, remedies.automaticRollback, check])
+            }
+            guard !isDown else { return Symptom(service, result, as: trial, [.down], [remedies.stopFirst(config)]) }
+            guard result.tally.failed >= 2 else { return nil }
+            // Without an outage, only slow requests have failed.
+            let candidates =
+                result.tally.outage > .zero
+                ? [remedies.initProcess(wasKilled: spans.contains(where: \.wasKilled)), remedies.healthCheck()] + order : []
+            return Symptom(service, result, as: trial, [.down], countsRequests: true, [remedies.gracePeriod] + candidates)
         }
+    }
 
-        for (kind, config) in [(Trial.Kind.update, "update_config"), (.rollback, "rollback_config")] {
-            guard let result = result(of: kind) else { continue }
-            let trial = Trial(kind: kind, subject: service.name)
-            if has(result, .down) {
-                add(result, as: trial, [.down], countsRequests: false, [remedies.stopFirst(config)])
-            } else if result.tally.outage > .zero, result.tally.failed >= 2 {
-                let wasKilled = result.timeline.spans.contains { $0.service == service.name && $0.wasKilled }
-                let candidates = [
-                    remedies.initProcess(wasKilled: wasKilled), remedies.healthCheck(), remedies.oneAtATime(config),
-                    remedies.startFirst(config),
-                ]
-                add(result, as: trial, [.down], countsRequests: true, candidates)
-            } else if result.tally.failed >= 2, kind == .update {
-                add(result, [.down], countsRequests: true, [remedies.gracePeriod])
-            }
-        }
-        if let result = result(of: .release), has(result, .down) || has(result, .paused) || result.tally.outage > .seconds(1) {
-            let hasPassed = result.timeline.spans.contains { $0.isBroken && $0.started != nil } && survey.isProbed(service.name)
-            let order =
-                result.tally.outage > .zero ? [remedies.oneAtATime("update_config"), remedies.startFirst("update_config")] : []
-            add(
-                result, [.down, .paused], countsRequests: true,
-                order + [remedies.noToleratedFailures, remedies.automaticRollback, remedies.healthCheck(replaces: hasPassed)])
-        }
-        if let result = result(of: .kill), !has(result, .down), result.tally.outage > .seconds(1) {
-            add(result, [.down], countsRequests: true, [remedies.secondReplica, remedies.shortDelay])
-        }
-        // Of several trials with the same harm, the quickest one is repeated.
-        let order: [Trial.Kind] = [.kill, .drain, .reboot, .power, .leader, .cut, .blackout]
+    /// Returns the symptoms of a service after the loss of a task or of machines. Of several trials with the same harm, the quickest stands
+    /// for all.
+    static func ofFaults(of service: ServiceOutline, in results: [TrialResult], survey: Survey) -> [Symptom] {
+        let remedies = Remedies(service: service, survey: survey)
+        let order: [Trial.Kind] = [.kill, .drain, .power, .leader, .reboot, .cut, .blackout]
         let faults = order.flatMap { kind in results.filter { $0.trial.kind == kind } }
-        if let result = faults.first(where: { has($0, .down) }) {
-            add(result, [.down], countsRequests: false, [remedies.unlimitedRestarts, remedies.alwaysRestart])
+        let gap = faults.first {
+            $0.trial.service == service.name && !$0.has(.down, in: service) && $0.tally.outage > .seconds(1)
         }
-        let losses = faults.filter { has($0, .lostData) }
-        if let result = losses.first(where: { $0.trial.node != nil && $0.trial.kind != .reboot }) ?? losses.first {
-            let isOnlyWriter = !survey.services.contains {
-                $0.name != service.name && !$0.writableSources.isDisjoint(with: service.writableSources)
-            }
-            add(
-                result, [.down, .lostData], countsRequests: false,
-                [remedies.fixedNode(isOnlyWriter: isOnlyWriter), remedies.namedVolumes])
+        let losses = faults.filter { $0.has(.lostData, in: service) }
+        let isOnlyWriter = survey.services.allSatisfy {
+            $0.name == service.name || $0.writableSources.isDisjoint(with: service.writableSources)
         }
-        if let result = faults.first(where: { has($0, .waiting) }) {
-            add(result, [.down, .waiting], countsRequests: false, [remedies.anyNode])
-        }
-        return symptoms
+        return [
+            gap.flatMap { Symptom(service, $0, [.down], countsRequests: true, [remedies.secondReplica, remedies.shortDelay]) },
+            faults.first { $0.has(.down, in: service) }.flatMap {
+                Symptom(service, $0, [.down], [remedies.unlimitedRestarts, remedies.alwaysRestart])
+            },
+            (losses.first { $0.trial.node != nil } ?? losses.first).flatMap {
+                Symptom(
+                    service, $0, [.down, .lostData], [remedies.fixedNode(isOnlyWriter: isOnlyWriter), remedies.namedVolumes])
+            },
+            faults.first { $0.has(.waiting, in: service) }.flatMap {
+                Symptom(service, $0, [.down, .waiting], [remedies.anyNode])
+            },
+        ].compactMap(\.self)
+    }
+}
+
+extension TrialResult {
+    fileprivate func has(_ kind: Damage.Kind, in service: ServiceOutline) -> Bool {
+        damages.contains { $0.service == service.name && $0.kind == kind }
     }
 }

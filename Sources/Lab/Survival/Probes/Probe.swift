@@ -29,7 +29,7 @@ struct Probe: Sendable, Hashable {
     /// False for a server that an open connection keeps from answering others.
     var holdsConnections = true
 
-    var url: String { "\(scheme.rawValue)://\(host ?? ""):\(port.number)\(scheme == .tcp ? "" : path)" }
+    var url: String { "\(scheme.rawValue)://\(host ?? "NODE"):\(port.number)\(scheme == .tcp ? "" : path)" }
 
     func accepts(status: Int) -> Bool { status < 500 && (status != 404 || acceptsNotFound) }
 }

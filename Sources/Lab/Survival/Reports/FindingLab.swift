@@ -44,9 +44,7 @@ struct FindingLab {
     func placement() throws -> String {
         let override = StackOverride([report.layout.override, ProbeSearch.directPorts(for: ServiceOutline.all(in: report.stack))])
         let comments = [ReportFiles.signature, "Lets the services begin on the same nodes as in the trials."]
-        return ReportFiles.comment(comments)
-            + (try StackOverride([override, StackOverride(service: services[0].name, ["deploy": .mapping([:])])]).text(
-                version: nil))
+        return ReportFiles.comment(comments) + (override == StackOverride() ? "services: {}\n" : try override.text(version: nil))
     }
 
     func text() throws -> String {
@@ -111,6 +109,12 @@ struct FindingLab {
         ]
         if trial.kind == .rollback, let service {
             steps += [["name": "update", "on": manager, "run": Self.script(service.updateCommand)], update(is: "completed")]
+        }
+        if let node = result.pausedNode {
+            steps.append([
+                "name": "let the next task begin elsewhere, as it may", "on": manager,
+                "run": Self.script("docker node update --availability pause \(node)"),
+            ])
         }
         steps += lost.map { service, path in
             let marking = VolumeMarkers.writing(".marker-$task", to: path, of: "$container", syncs: !report.topology.isLight)
@@ -232,7 +236,7 @@ struct FindingLab {
                     ["name": "power on", "fault": Self.flow(["start": node])]
                 )
             }
-        guard trial.kind != .reboot, trial.kind != .blackout else { return [leave, comeBack, ["wait": "10s"]] }
+        guard trial.kind != .blackout else { return [leave, comeBack, ["wait": "10s"]] }
         let noticed: Step = [
             "name": "the swarm notices it", "on": manager,
             "run": Self.script("docker node inspect --format '{{.Status.State}}' \(trial.subject)"),
@@ -249,19 +253,17 @@ struct FindingLab {
 
     /// Counts the running tasks, because a task that has ended with status 0 may pass for a finished one.
     private var running: Step {
-        let checks = services.filter { !$0.isGlobal }.map { service in
-            let name = ShellWord.quote(service.fullName)
-            return
-                "[ \"$(docker service ps --filter desired-state=running --format '{{.CurrentState}}' \(name) | grep -c ^Running)\" = "
-                + "\"$(docker service inspect --format '{{.Spec.Mode.Replicated.Replicas}}' \(name))\" ] || { docker service ps \(name); exit 1; }"
+        let counts = services.filter { !$0.isGlobal || trial.node == nil }.map { service in
+            ShellWord.quote(
+                "\(service.fullName):\(service.isGlobal ? report.layout.homes[service.name]?.count ?? 0 : service.replicas)")
         }
-        let global = services.filter { $0.isGlobal && trial.node == nil }.map { service in
-            "[ \"$(docker service ps --filter desired-state=running --format '{{.CurrentState}}' \(ShellWord.quote(service.fullName)) | grep -c ^Running)\" = \(report.layout.homes[service.name]?.count ?? 0) ] || exit"
-        }
-        return [
-            "name": "all tasks run", "on": manager, "run": Self.script((checks + global + [":"]).joined(separator: "\n")),
-            "until": limit,
-        ]
+        let command = """
+            for wanted in \(counts.joined(separator: " ")); do
+                running=$(docker service ps --filter desired-state=running --format '{{.CurrentState}}' "${wanted%:*}" | grep -c ^Running)
+                [ "$running" -ge "${wanted#*:}" ] || { docker service ps "${wanted%:*}"; exit 1; }
+            done
+            """
+        return ["name": "all tasks run", "on": manager, "run": Self.script(command), "until": limit]
     }
 
     private var checks: [Step] {

@@ -161,7 +161,7 @@ extension Proof {
                     "back with the node"
                 }
             if symptom.kinds.contains(.lostData) { return "data kept, \(back)" }
-            guard symptom.countsRequests, result.tally.sent > 0 else { return back }
+            guard symptom.countsRequests, symptom.before.tally.failed > 0 else { return back }
             return symptom.damages(in: symptom.before).isEmpty ? requests : "\(back), outage \(result.outageText)"
         }
         let company = remedies.count > 1 ? " (\(remedies.count) changes together)" : ""
@@ -174,7 +174,7 @@ extension Advice {
     var location: String { place.map { "\($0.file.path(from: .currentDirectory())):\($0.line)" } ?? remedy.service }
     var headline: String { "\(remedy.service) \(remedy.flaw)" }
 
-    /// The change, and what the user has to do besides using the override file.
+    /// The change, then what the user has to do besides using the override file.
     var instructions: [String] {
         [remedy.change + (remedy.override.removesKeys ? " (edit your file: an override cannot remove a setting)" : "")]
             + (remedy.nodeLabel.map { ["first label the node that has the data: docker node update --label-add \($0)=yes NODE"] }

@@ -22,9 +22,8 @@ extension SurvivalReport {
         }
         for advice in advice {
             lines += ["", "\(advice.location)  \(advice.headline)"]
-            lines += (advice.instructions.map { "change  \($0)" } + advice.proofs.map { "tried   \($0.comparison)" }).map {
-                "    " + $0
-            }
+            lines += advice.instructions.enumerated().map { ($0 == 0 ? "    change  " : "            ") + $1 }
+            lines += advice.proofs.map { "    tried   \($0.comparison)" }
         }
         lines += [""] + notes + objections + [conclusion]
         return lines.map(\.printableLine).joined(separator: "\n")

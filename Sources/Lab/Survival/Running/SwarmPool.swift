@@ -6,17 +6,15 @@ import Synchronization
 /// Gives each trial the next free swarm, and reports the progress.
 final class SwarmPool: Sendable {
     private struct Progress {
-        var phase = ""
         var done = 0
         var expected = 0
-        /// The count and the time of all finished trials.
-        var samples = 0
+        /// The time of all finished trials.
         var time = Duration.zero
     }
 
     private let idle: AsyncStream<TestSwarm>
     private let release: AsyncStream<TestSwarm>.Continuation
-    private let size: Int
+    let size: Int
     private let survey: Survey
     private let timeout: Duration
     private let events: LabEvents
@@ -28,11 +26,8 @@ final class SwarmPool: Sendable {
         for swarm in swarms { release.yield(swarm) }
     }
 
-    /// Begins a new count.
-    func expect(_ count: Int, for phase: String) { report { ($0.phase, $0.done, $0.expected) = (phase, 0, count) } }
-
-    /// Corrects the count by trials that are not needed.
-    func skip(_ count: Int) { report { $0.expected -= count } }
+    /// Adds trials to the count, or with a negative number takes back some that are not needed.
+    func expect(_ count: Int) { if count != 0 { report { $0.expected += count } } }
 
     /// Does a trial. If that fails, it tries once more on new machines, and then returns a result with the error.
     ///
@@ -43,7 +38,7 @@ final class SwarmPool: Sendable {
             let start = SuspendingClock.now
             var result = try await attempt(trial, with: changes, on: swarm)
             if result.error != nil { result = try await attempt(trial, with: changes, on: swarm) }
-            report { ($0.done, $0.samples, $0.time) = ($0.done + 1, $0.samples + 1, $0.time + (.now - start)) }
+            report { ($0.done, $0.time) = ($0.done + 1, $0.time + (.now - start)) }
             return result
         }
         throw CancellationError()
@@ -51,15 +46,14 @@ final class SwarmPool: Sendable {
 
     private func attempt(_ trial: Trial, with changes: StackOverride, on swarm: TestSwarm) async throws -> TrialResult {
         do {
-            let status = try await swarm.deploy(with: changes).status
+            let status = try await swarm.deploy(for: trial, with: changes)
             if let failed = status.services.first(where: { !$0.isComplete }) {
                 throw LabError("\(failed.name) does not start: \(failed.reason ?? "")")
             }
-            if trial.service == nil, trial.kind != .drain { await swarm.spoil() }
             return try await TrialRunner(trial, on: swarm.lab.quiet, survey: survey, timeout: timeout).run()
         } catch {
             try Task.checkCancellation()
-            await swarm.spoil()
+            await swarm.discard()
             return TrialResult(trial: trial, error: "\(error)")
         }
     }
@@ -68,13 +62,13 @@ final class SwarmPool: Sendable {
         progress.withLock { progress in
             change(&progress)
             let rest = progress.expected - progress.done
-            guard rest > 0 else { return events(.machineDone(progress.phase, "\(progress.done) done")) }
+            guard rest > 0 else { return }
             // The first estimate is a usual figure.
-            let each = progress.samples > 0 ? progress.time / progress.samples : .seconds(survey.isEmulated ? 120 : 30)
+            let each = progress.done > 0 ? progress.time / progress.done : .seconds(survey.isEmulated ? 120 : 30)
             let seconds = Int((each.seconds * max(1, Double(rest) / Double(size)) / 10).rounded(.up)) * 10
             events(
                 .machine(
-                    progress.phase, "\(progress.done) of \(progress.expected) done, about \(Duration.seconds(seconds).brief) left"
+                    "trials", "\(progress.done) of \(progress.expected) done, about \(Duration.seconds(seconds).brief) left"
                 ))
         }
     }

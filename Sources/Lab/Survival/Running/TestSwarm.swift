@@ -8,16 +8,24 @@ import Processes
 
 /// A swarm that runs one trial after the other, each on a new deployment of the stack.
 actor TestSwarm {
+    private enum Condition {
+        /// The machines do not exist, or an error has left them in an unknown state.
+        case missing
+        case new
+        /// The stack is deployed.
+        case used
+        /// The machines have had a fault, too.
+        case harmed
+    }
+
     nonisolated let lab: Workspace
     private let stack: Stack
     private let layout: Layout
     private let options: LabUp.Options
     private let timeout: Duration
-    /// False while the machines are missing, and after their faults.
-    private var isIntact = false
     /// The stack with the images of this swarm's registry.
     private var prepared: Stack?
-    private var hasCheckpoint = false
+    private var condition = Condition.missing
 
     private static let checkpoint = "empty"
 
@@ -26,14 +34,43 @@ actor TestSwarm {
         (self.lab, self.stack, self.layout, self.options, self.timeout) = (lab, stack, layout, options, timeout)
     }
 
+    /// Creates the machines, and gives them the images, so that no figure includes a download.
+    ///
+    /// - Returns: the stack with the builds of this computer.
+    @discardableResult
+    func create() async throws -> Stack {
+        // Only the first time has news for the user.
+        let lab = prepared == nil ? lab : lab.quiet
+        if let state = try lab.store.load(lab.name) {
+            for checkpoint in state.checkpoints where checkpoint.isComplete {
+                try await LabCheckpoints(lab).remove(checkpoint.name)
+            }
+            try await removeMachines()
+            try await FaultList(lab).heal()
+        }
+        _ = try await LabUp(lab, options: options).run()
+        let stack =
+            if let prepared { prepared } else {
+                try await StackDeployment(lab, stack: stack, timeout: timeout).prepare(on: layout.leader)
+            }
+        prepared = stack
+        // The services report missing images.
+        try await onAllNodes(
+            "for image in \(ShellWord.quote(all: stack.images)); do docker pull --quiet -- \"$image\" || :; done")
+        if !lab.topology.isLight { try await LabCheckpoints(lab.quiet).create(Self.checkpoint, whenIdle: true) }
+        condition = .new
+        return stack
+    }
+
     /// Deploys the stack on healthy nodes without containers and volumes.
     ///
-    /// - Parameter changes: settings on top of the stack's own.
-    /// - Returns: the services with these changes, and their state.
-    func deploy(with changes: StackOverride = .init()) async throws -> (services: [ServiceOutline], status: StackStatus) {
-        // Only the first deployment has news for the user.
-        let lab = prepared == nil ? lab : lab.quiet
-        var stack = try await reset(lab)
+    /// - Parameters:
+    ///   - trial: the one that follows; nil for the first deployment, which reports its progress and has to prove that it runs steadily.
+    ///   - changes: settings on top of the stack's own.
+    func deploy(for trial: Trial?, with changes: StackOverride = .init()) async throws -> StackStatus {
+        let lab = trial == nil ? lab : lab.quiet
+        var stack = try await reset(needsLeader: trial?.node != nil && trial?.kind != .drain)
+        condition = trial == nil || trial?.service != nil || trial?.kind == .drain ? .used : .harmed
         stack.apply(changes)
         let services = ServiceOutline.all(in: stack)
         var layout = layout
@@ -47,13 +84,12 @@ actor TestSwarm {
         try await waitForPlaces(in: swarm)
         try await label(layout, in: swarm, isOpen: true)
         var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
-        let status = try await wait.run()
-        isIntact = true
-        return (services, status)
+        wait.hasProbation = trial == nil
+        return try await wait.run()
     }
 
-    /// Notes that the next trial cannot use these machines as they are.
-    func spoil() { isIntact = false }
+    /// Lets the next trial begin on new machines.
+    func discard() { condition = .missing }
 
     /// Removes the machines before the lab goes down, so that all swarms can do that at once.
     func removeMachines() async throws {
@@ -61,37 +97,33 @@ actor TestSwarm {
         }
     }
 
-    /// Returns the prepared stack. Virtual machines rewind. Light ones are cleared, or created anew after a fault.
-    private func reset(_ lab: Workspace) async throws -> Stack {
-        let wasIntact = isIntact
-        isIntact = false
-        if let prepared, hasCheckpoint {
+    /// Returns the machines to an empty swarm. Virtual machines rewind. Light ones cannot save their memory, and are cleared instead.
+    ///
+    /// - Parameter needsLeader: true if it matters which manager leads.
+    private func reset(needsLeader: Bool) async throws -> Stack {
+        guard let prepared, condition != .missing else { return try await create() }
+        guard condition != .new else { return prepared }
+        let lab = lab.quiet
+        guard lab.topology.isLight else {
             _ = try await LabCheckpoints(lab, timeout: options.timeout).rewind(to: Self.checkpoint)
             return prepared
         }
-        if let prepared, wasIntact {
-            try await StackDeployment(lab, stack: prepared, timeout: timeout).removeEarlier(on: layout.leader)
-            try await onAllNodes(ShellScript(PackageResources.clear_node_sh).text)
-            return prepared
+        let manager = try await lab.answeringManager(within: .seconds(60))
+        try await StackDeployment(lab, stack: prepared, timeout: timeout).removeEarlier(on: manager)
+        if condition == .harmed { _ = try await LabUp(lab, options: options).run() }
+        if needsLeader, try await leader() != layout.leader {
+            // The only manager has to lead. The others then get their role back.
+            let others = layout.nodes.filter { $0.isManager && $0.name != layout.leader }.map(\.name)
+            _ = try await RoleChange(lab, to: .worker, timeout: .seconds(30)).run(others)
+            _ = try await LabUp(lab, options: options).run()
+            guard try await leader() == layout.leader else { return try await create() }
         }
-        if try lab.store.load(lab.name) != nil {
-            try await removeMachines()
-            try await FaultList(lab).heal()
-        }
-        _ = try await LabUp(lab, options: options).run()
-        let stack =
-            if let prepared { prepared } else {
-                try await StackDeployment(lab, stack: stack, timeout: timeout).prepare(on: layout.leader)
-            }
-        prepared = stack
-        // No figure includes a download. The services report missing images.
-        try await onAllNodes(
-            "for image in \(ShellWord.quote(all: stack.images)); do docker pull --quiet -- \"$image\" || :; done")
-        if !lab.topology.isLight {
-            try await LabCheckpoints(lab.quiet).create(Self.checkpoint, replaces: true, whenIdle: true)
-            hasCheckpoint = true
-        }
-        return stack
+        try await onAllNodes(ShellScript(PackageResources.clear_node_sh).text)
+        return prepared
+    }
+
+    private func leader() async throws -> String? {
+        try await lab.fleet.swarm(of: layout.leader).nodes().first(where: \.isLeader)?.hostname
     }
 
     private func onAllNodes(_ script: String) async throws {

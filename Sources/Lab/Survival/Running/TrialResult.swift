@@ -38,6 +38,8 @@ struct TrialResult: Sendable {
     var back = End.after(.zero)
     var damages: [Damage] = []
     var remarks: [String] = []
+    /// The node that took no new tasks, so that a task with data had to move.
+    var pausedNode: String?
     var timeline = Timeline()
     var duration = Duration.zero
     /// The reason why the trial could not be done.

@@ -59,6 +59,7 @@ actor TrialRunner {
 
     private func measure() async throws -> TrialResult {
         try await prepare()
+        let paused = try await pauseHome()
         let markers = try await VolumeMarkers(in: lab, sample: sample, survey: survey)
         let (origin, earlier) = (traffic.now, traffic.requests.count)
         timeline.note(action: trial.title, at: origin)
@@ -68,7 +69,7 @@ actor TrialRunner {
         result.requests = traffic.requests.dropFirst(earlier).map {
             Request(probe: $0.probe, client: $0.client, node: $0.node, sent: $0.sent - origin, failure: $0.failure)
         }
-        result.tally = Tally(result.requests)
+        (result.tally, result.pausedNode) = (Tally(result.requests), paused)
         result.outage = last.isSilent ? .never : first.isSilent ? .withNode : .after(result.tally.outage)
         let lastFailure = result.requests.filter { $0.failure != nil }.map(\.sent).max() ?? 0
         result.back =
@@ -105,23 +106,29 @@ actor TrialRunner {
         guard try await refresh() else { throw LabError("no manager answers before the trial") }
     }
 
+    /// Keeps new tasks away from the node of a single task with data, if another node can take it. Chance would decide otherwise.
+    ///
+    /// - Returns: the paused node.
+    private func pauseHome() async throws -> String? {
+        guard let service, !service.isGlobal, counts[service.fullName] == 1, survey.data[service.name]?.isEmpty == false,
+            let home = sample.running(service.fullName).first.flatMap(sample.node)
+        else { return nil }
+        let others = sample.nodes.filter { $0.hostname != home }.map {
+            Layout.Node(name: $0.hostname, isManager: $0.role == .manager, labels: $0.spec.labels ?? [:])
+        }
+        guard others.contains(where: { node in service.constraints.allSatisfy { $0.admits(node) } }) else { return nil }
+        try await onManager("docker node update --availability pause \(ShellWord.quote(home))")
+        return home
+    }
+
     // MARK: Events
 
     private var service: ServiceOutline? { survey.services.first { $0.name == trial.service } }
 
     /// - Returns: the state while a node is away, and the final state.
     private func act() async throws -> (first: Outcome, last: Outcome) {
-        let outcome: Outcome
-        if let service {
-            outcome = try await disturb(service)
-        } else if trial.kind == .blackout {
-            outcome = try await restart(lab.topology.machines.map(\.name), after: .kill)
-        } else if trial.kind == .reboot {
-            traffic.leave(trial.subject)
-            outcome = try await restart([trial.subject], after: .stop)
-        } else {
-            return try await takeAway(trial.subject)
-        }
+        guard trial.node == nil else { return try await takeAway(trial.subject) }
+        let outcome = if let service { try await disturb(service) } else { try await restartAll() }
         return (outcome, outcome)
     }
 
@@ -157,16 +164,17 @@ actor TrialRunner {
         return outcome
     }
 
-    private func restart(_ machines: [String], after verb: Fault.Verb) async throws -> Outcome {
+    private func restartAll() async throws -> Outcome {
+        let machines = lab.topology.machines.map(\.name)
         let doomed = tasks(on: machines)
-        try await apply(verb, to: machines)
+        try await apply(.kill, to: machines)
         timeline.note(action: "power on", at: traffic.now)
         try await apply(.start, to: machines)
-        if trial.kind == .reboot { traffic.readmit(trial.subject) }
-        return try await settle(.init(tasks: counts, doomed: doomed, returningNode: trial.node))
+        return try await settle(.init(tasks: counts, doomed: doomed))
     }
 
-    /// Takes a node away. It returns if the stack needs it, and always after a cut, because its old tasks return with it.
+    /// Takes a node away until the swarm has done what it can, as long as a real server's reboot lasts. The node returns after a reboot
+    /// and after a cut, and otherwise only if the stack needs it.
     private func takeAway(_ node: String) async throws -> (first: Outcome, last: Outcome) {
         var goal = Recovery.Goal(tasks: counts, doomed: tasks(on: [node]), lostNode: trial.kind == .drain ? nil : node)
         for service in survey.services where service.isGlobal {
@@ -178,10 +186,10 @@ actor TrialRunner {
         } else {
             traffic.leave(node)
             managers.removeAll { $0 == node }
-            try await apply(trial.kind == .cut ? .cut : .kill, to: [node])
+            try await apply(trial.kind == .cut ? .cut : trial.kind == .reboot ? .stop : .kill, to: [node])
         }
         let first = managers.count * 2 > everyManager.count ? try await settle(goal) : try await waitWithoutQuorum(goal)
-        guard !first.missing.isEmpty || trial.kind == .cut else { return (first, first) }
+        guard !first.missing.isEmpty || trial.kind == .cut || trial.kind == .reboot else { return (first, first) }
 
         timeline.note(action: "\(node) returns", at: traffic.now)
         managers = everyManager.filter { $0 != node } + everyManager.filter { $0 == node }

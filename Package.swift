@@ -330,6 +330,10 @@ let package = Package(
             name: "LabHostsTests", dependencies: ["LabFakes", "LabHosts", "LabFile"], path: "Tests/Lab/Hosts",
             swiftSettings: settings),
         .testTarget(
+            name: "LabSurvivalTests",
+            dependencies: ["LabFakes", "LabSurvival", "LabCompose", "LabFile", "MachineCore", "DockerAPI"] + nio,
+            path: "Tests/Lab/Survival", swiftSettings: settings),
+        .testTarget(
             name: "LabComposeTests", dependencies: ["LabFakes", "LabCompose", "LabFile"], path: "Tests/Lab/Compose",
             swiftSettings: settings),
         .testTarget(

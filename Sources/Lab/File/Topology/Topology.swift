@@ -95,7 +95,7 @@ public struct Topology: Sendable {
     /// The request that creates a machine, including the settings of the whole lab.
     ///
     /// - Parameter folder: the lab file's.
-    package func request(for machine: TopologyMachine, in folder: URL = URL(filePath: "/")) -> CreateRequest {
+    package func request(for machine: TopologyMachine, in folder: URL) -> CreateRequest {
         var request = machine.request
         request.customization.engine = engine ?? request.customization.engine
         request.resolvePaths(in: folder)

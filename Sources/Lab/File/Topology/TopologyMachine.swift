@@ -14,7 +14,7 @@ public struct TopologyMachine: Sendable {
         case steps
     }
 
-    /// Memory, disk, driver and engine options. See also ``Topology/request(for:)``.
+    /// Memory, disk, driver and engine options. See also ``Topology/request(for:in:)``.
     public var request: CreateRequest
     public var role: Role
     /// Labels of the swarm node.

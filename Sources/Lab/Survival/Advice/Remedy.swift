@@ -88,14 +88,16 @@ struct Remedies {
         return remedy
     }
 
-    /// - Parameter wasKilled: true if a task did not end by itself when it was stopped.
-    func initProcess(wasKilled: Bool) -> Remedy? {
-        guard wasKilled, service["init"] != "true" else { return nil }
+    /// A task that the swarm has to kill is away for at least its grace period.
+    func initProcess(after outage: Duration) -> Remedy? {
+        guard outage >= service.gracePeriod, service.gracePeriod >= Traffic.slowness, service["init"] != "true" else {
+            return nil
+        }
         return setting("init", to: "true", because: "ignores the signal to stop, so the swarm waits before it kills it")
     }
 
     var gracePeriod: Remedy? {
-        guard service.time("stop_grace_period") ?? .seconds(10) < Traffic.slowness else { return nil }
+        guard service.gracePeriod < Traffic.slowness else { return nil }
         return setting("stop_grace_period", to: "10s", because: "is killed before it has finished its requests")
     }
 

@@ -81,7 +81,7 @@ extension Symptom {
             // Without an outage, only slow requests have failed.
             let candidates =
                 result.tally.outage > .zero
-                ? [remedies.initProcess(wasKilled: spans.contains(where: \.wasKilled)), remedies.healthCheck()] + order : []
+                ? [remedies.initProcess(after: result.tally.outage), remedies.healthCheck()] + order : []
             return Symptom(service, result, as: trial, [.down], countsRequests: true, [remedies.gracePeriod] + candidates)
         }
     }

@@ -29,6 +29,7 @@ struct ServiceOutline: Sendable {
     var isJob: Bool { self["deploy.mode"]?.hasSuffix("-job") ?? false }
     var isGlobal: Bool { self["deploy.mode"]?.hasPrefix("global") ?? false }
     var replicas: Int { max(0, number("deploy.replicas") ?? 1) }
+    var gracePeriod: Duration { time("stop_grace_period") ?? .seconds(10) }
     var restartCondition: String { self["deploy.restart_policy.condition"] ?? "any" }
     var restartDelay: Duration { time("deploy.restart_policy.delay") ?? .seconds(5) }
 

@@ -138,7 +138,7 @@ extension TrialResult {
     var outageText: String {
         switch outage {
         case .after(let time): time == .zero ? "0 s" : String(format: "%.1f s", time.seconds)
-        case .withNode: "until it returns"
+        case .withNode: "while it is away"
         case .never: "until you act"
         }
     }
@@ -152,7 +152,7 @@ extension Proof {
             switch symptom.damages(in: result).map(\.kind) {
             case let kinds where kinds.contains(.down): return "never back"
             case let kinds where kinds.contains(.lostData): return "data lost"
-            case let kinds where kinds.contains(.paused): return "stays paused"
+            case let kinds where kinds.contains(.paused): return "the update stays open"
             case let kinds where kinds.contains(.waiting): return "back only with the node"
             default: break
             }

@@ -46,10 +46,11 @@ struct Recovery {
             $0.hostname == goal.lostNode && $0.status.state != "down" || $0.hostname == goal.returningNode && !$0.isReady
         }
         lacking = goal.tasks.reduce(into: [:]) { lacking, entry in
-            let count = sample.running(entry.key).count { !goal.doomed.contains($0.id) && !$0.isBroken }
-            if count < entry.value {
-                lacking[entry.key] = "\(count) of \(entry.value) tasks: \(reason(for: entry.key, in: sample))"
-            }
+            let running = sample.running(entry.key).filter { !$0.isBroken }
+            let count = running.count { !goal.doomed.contains($0.id) }
+            guard count < entry.value else { return }
+            lacking[entry.key] =
+                "\(count) of \(entry.value) \(count < running.count ? "new " : "")tasks: \(reason(for: entry.key, in: sample))"
         }
         completeSince = lacking.isEmpty && !isReleasing && !isUnnoticed ? completeSince ?? time : nil
 

@@ -19,8 +19,6 @@ struct Timeline: Sendable {
         var started: Double?
         var ended: Double?
         let isBroken: Bool
-        /// True if the task has ended with SIGKILL.
-        var wasKilled = false
     }
 
     private(set) var events: [Event] = []
@@ -66,7 +64,7 @@ struct Timeline: Sendable {
                 }
                 let replica = sample.replica(of: task)
                 var span = lives[task.id] ?? Span(service: name, replica: replica, created: time, isBroken: task.isBroken)
-                (span.node, span.wasKilled) = (sample.node(of: task), task.status.container?.exitCode == 137)
+                span.node = sample.node(of: task)
                 let subject = "\(name).\(replica)" + (span.node.map { " on \($0)" } ?? "")
                 if task.status.state == "running" {
                     if span.started == nil { report("\(subject) runs") }

@@ -2,7 +2,7 @@
 struct Damage: Sendable, Equatable {
     /// In the order of their weight.
     enum Kind: String, Sendable, CaseIterable {
-        /// The former release serves, but the swarm keeps trying the broken one.
+        /// The former release serves, but the update to the broken one is not over.
         case paused
         /// The service only comes back together with its node.
         case waiting

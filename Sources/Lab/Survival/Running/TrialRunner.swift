@@ -58,12 +58,13 @@ actor TrialRunner {
     }
 
     private func measure() async throws -> TrialResult {
-        try await prepare()
+        let failure = try await prepare()
+        if failure != nil { remarks.append("the update before it has failed") }
         let paused = try await pauseHome()
         let markers = try await VolumeMarkers(in: lab, sample: sample, survey: survey)
         let (origin, earlier) = (traffic.now, traffic.requests.count)
         timeline.note(action: trial.title, at: origin)
-        let (first, last) = try await act()
+        let (first, last) = if let failure { (failure, failure) } else { try await act() }
 
         var result = TrialResult(trial: trial, remarks: remarks + markers.remarks, duration: .seconds(traffic.now - origin))
         result.requests = traffic.requests.dropFirst(earlier).map {
@@ -88,13 +89,14 @@ actor TrialRunner {
     }
 
     /// Waits until all probes get good answers. A rollback also needs an update before it.
-    private func prepare() async throws {
+    ///
+    /// - Returns: the state after that update if it has failed, so that there is nothing to roll back.
+    private func prepare() async throws -> Outcome? {
         if trial.kind == .rollback, let service {
             let doomed = sample.running(service.fullName).map(\.id)
             try await onManager(service.updateCommand)
-            if let reason = try await settle(.init(tasks: counts, doomed: Set(doomed))).missing.values.first {
-                remarks.append("the update before it failed: \(service.name) \(reason)")
-            }
+            let outcome = try await settle(.init(tasks: counts, doomed: Set(doomed)))
+            guard outcome.missing.isEmpty else { return outcome }
         }
         let deadline = traffic.now + (survey.startTime * 3 + .seconds(30)).seconds
         while let probe = traffic.probes.indices.first(where: { traffic.now - (traffic.steadySince($0) ?? .infinity) < 1 }) {
@@ -104,6 +106,7 @@ actor TrialRunner {
             try await Task.sleep(for: .milliseconds(100))
         }
         guard try await refresh() else { throw LabError("no manager answers before the trial") }
+        return nil
     }
 
     /// Keeps new tasks away from the node of a single task with data, if another node can take it. Chance would decide otherwise.
@@ -139,8 +142,10 @@ actor TrialRunner {
         case .release:
             try await onManager(service.breakCommand(isProbed: survey.isProbed(service.name)))
             let outcome = try await settle(.init(tasks: counts, released: service.fullName))
-            if outcome.missing[service.name] == nil, sample.service(service.fullName)?.updateStatus?.state == "paused" {
-                damages.append(Damage(kind: .paused, service: service.name, text: "the update of \(service.name) stays paused"))
+            let state = sample.service(service.fullName)?.updateStatus?.state
+            if outcome.missing[service.name] == nil, state != "rollback_completed" {
+                let text = "the update of \(service.name) \(state == "paused" ? "stays paused" : "does not end")"
+                damages.append(Damage(kind: .paused, service: service.name, text: text))
             }
             return outcome
         default:
@@ -199,8 +204,12 @@ actor TrialRunner {
             try await apply(trial.kind == .cut ? .heal : .start, to: [node])
             traffic.readmit(node)
         }
-        // Tasks of a node that was only cut off may go on.
-        return (first, try await settle(.init(tasks: counts, doomed: trial.kind == .cut ? [] : goal.doomed, returningNode: node)))
+        // The tasks of a node that has kept its power may go on.
+        return (
+            first,
+            try await settle(
+                .init(tasks: counts, doomed: [.cut, .drain].contains(trial.kind) ? [] : goal.doomed, returningNode: node))
+        )
     }
 
     private func tasks(on machines: [String]) -> Set<String> {
@@ -262,7 +271,7 @@ actor TrialRunner {
                     outcome.missing[service.name] = "runs, but does not answer"
                 }
             }
-            guard !outcome.missing.isEmpty else {
+            guard !outcome.missing.isEmpty || goal.released != nil else {
                 throw LabError("the swarm is still busy after \(timeout.brief): give it a longer --timeout")
             }
             return outcome

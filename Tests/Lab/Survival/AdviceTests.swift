@@ -1,0 +1,64 @@
+import LabCompose
+import Testing
+
+@testable import LabSurvival
+
+@Suite struct AdviceTests {
+    private func symptoms(_ project: Project, _ results: [TrialResult]) -> [Symptom] {
+        Symptom.ofRollouts(of: project.services[0], in: results, twins: [], survey: project.survey)
+            + Symptom.ofFaults(of: project.services[0], in: results, survey: project.survey)
+    }
+
+    /// Returns the keys of the proved remedies for an update with 60 failed requests.
+    private func proved(failures: (ServiceOutline) -> Int) async throws -> [String]? {
+        let project = try Project(web: "deploy: {replicas: 2, update_config: {parallelism: 0}}")
+        let symptom = try #require(symptoms(project, [TrialResult(.update, failed: 60)]).first)
+        return try await Proof.find(for: symptom) { _, changes in
+            var stack = project.stack
+            stack.apply(changes)
+            return TrialResult(.update, failed: failures(ServiceOutline.all(in: stack)[0]))
+        }?.remedies.map(\.key).sorted()
+    }
+
+    @Test func `what does not help is not advised`() async throws {
+        #expect(try await proved { _ in 45 } == nil)
+        #expect(try await proved { $0.has("healthcheck") ? 0 : 60 } == ["healthcheck.test"])
+    }
+
+    @Test func `changes that only help together are advised together`() async throws {
+        let keys = try await proved { $0.has("healthcheck") && $0.rollout("update_config").startsFirst ? 0 : 50 }
+        #expect(keys == ["deploy.update_config.order", "healthcheck.test"])
+    }
+
+    @Test func `of two cures, the one for a key of the user is advised`() async throws {
+        let keys = try await proved {
+            $0.rollout("update_config").startsFirst || $0.rollout("update_config").parallelism == 1 ? 0 : 60
+        }
+        #expect(keys == ["deploy.update_config.parallelism"])
+    }
+
+    @Test(arguments: ["data:/data", "./files:/data", "/srv/files:/data", "/data"])
+    func `no advice makes two writers`(mount: String) throws {
+        let project = try Project(web: "volumes: [\"\(mount)\"], deploy: {rollback_config: {order: start-first}}")
+        let results =
+            [.update, .release, .kill].map { TrialResult($0, failed: 60) } + [TrialResult(.power, "manager-2", damage: .lostData)]
+        var stack = project.stack
+        stack.apply(StackOverride(symptoms(project, results).flatMap(\.candidates).map(\.override)))
+        let changed = ServiceOutline.all(in: stack)[0]
+        #expect(changed.constraints.count == 1 && changed.replicas == 1)
+        #expect(!changed.rollout("update_config").startsFirst && !changed.rollout("rollback_config").startsFirst)
+    }
+
+    @Test func `several writers are not moved to one node`() throws {
+        let loss = [TrialResult(.power, "manager-2", damage: .lostData)]
+        #expect(symptoms(try Project(web: "volumes: [\"data:/data\"], deploy: {replicas: 2}"), loss).isEmpty)
+        let shared =
+            "services: {web: {image: a, volumes: [\"data:/a\"]}, work: {image: b, volumes: [\"data:/b\"]}}\nvolumes: {data: }"
+        #expect(symptoms(try Project(shared), loss).isEmpty)
+    }
+
+    @Test func `mounts that are only read do not keep a service from a second replica`() throws {
+        let project = try Project(web: "volumes: [\"data:/data:ro\", \"/var/run/docker.sock:/var/run/docker.sock\"]")
+        #expect(symptoms(project, [TrialResult(.kill, failed: 30)]).flatMap(\.candidates).map(\.change) == ["replicas: 2"])
+    }
+}

@@ -87,9 +87,9 @@ install: ## install the built programs and labs: PREFIX=/usr/local, DESTDIR=
 # same time: most tiers mostly wait.
 STAGE_COMPILE = lint-sources,test-compile
 STAGE_BUILD = test-build+test-packages,lint-generated+test-unit
-CHAIN_MACHINES = test-node-faults+test-lab+test-bed+test-network+test-differences
-CHAIN_SWARMS = test-node-services+test-node-swarm+test-hosts+test-servers+test-computer-disk
-CHAIN_USERS = test-component+test-lab-faults+test-package+test-page+test-pytest
+CHAIN_MACHINES = test-node-faults+test-lab+test-bed+test-network+test-differences+test-computer-disk
+CHAIN_SWARMS = test-node-services+test-node-swarm+test-hosts+test-servers
+CHAIN_USERS = test-component+test-lab-faults+test-package+test-page+test-pytest+test-survival
 STAGE_CLUSTERS = $(CHAIN_MACHINES),$(CHAIN_SWARMS),$(CHAIN_USERS)
 # An emulated computer needs both processors.
 STAGE_COMPUTER = test-computer

@@ -88,7 +88,7 @@ import Testing
 
     /// The compiler asks a new command for its files, but not a new option.
     @Test func `each option for a file or a folder is read or written`() throws {
-        let arguments = ["try": ["x"], "load": ["x"], "learn": ["x"]]
+        let arguments = ["try": ["x", "--survive"], "load": ["x"], "learn": ["x"]]
         var count = 0
         for verb in LabCommand.configuration.subcommands where verb is any LabVerb.Type {
             let options = verb.helpMessage(columns: 200).matches(of: /(--[a-z-]+) <(?:file|folder|scripts)>/).map { String($0.1) }

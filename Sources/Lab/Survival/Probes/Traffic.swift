@@ -5,6 +5,8 @@ import Synchronization
 final class Traffic: Sendable {
     private struct State {
         var requests: [Request] = []
+        /// By probe, the time of the last failure, and those of the good answers on new connections since then.
+        var streaks: [Int: (failure: Double, answers: [Double])] = [:]
         /// The nodes that are off, or cut off.
         var lost: Set<String> = []
         /// By node, the probes that have not answered there since its return.
@@ -48,9 +50,7 @@ final class Traffic: Sendable {
     func steadySince(_ probe: Int) -> Double? {
         state.withLock { state in
             guard !state.returning.values.contains(where: { $0.contains(probe) }) else { return nil }
-            let own = state.requests.filter { $0.probe == probe && $0.client != .slow }
-            let failure = own.filter { $0.failure != nil }.map(\.sent).max() ?? -.infinity
-            return own.filter { $0.client == .new && $0.sent > failure }.map(\.sent).min()
+            return state.streaks[probe]?.answers.min()
         }
     }
 
@@ -143,7 +143,15 @@ final class Traffic: Sendable {
         state.withLock { state in
             if request.failure == nil, !state.lost.contains(request.node) { state.returning[request.node]?.remove(request.probe) }
             let isExcused = state.lost.contains(request.node) || state.returning[request.node]?.contains(request.probe) == true
-            if request.failure == nil || !isExcused { state.requests.append(request) }
+            guard request.failure == nil || !isExcused else { return }
+            state.requests.append(request)
+            var streak = state.streaks[request.probe] ?? (-.infinity, [])
+            if request.failure != nil, request.client != .slow {
+                streak = (max(streak.failure, request.sent), streak.answers.filter { $0 > request.sent })
+            } else if request.client == .new, request.sent > streak.failure {
+                streak.answers.append(request.sent)
+            }
+            state.streaks[request.probe] = streak
         }
     }
 }

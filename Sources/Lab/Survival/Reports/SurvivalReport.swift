@@ -84,6 +84,9 @@ package struct SurvivalReport: Sendable {
             let labels = node.labels.map { "\($0)=\($1)" }.sorted().joined(separator: ", ")
             notes.append("\(node.name) got \(labels), for the constraints of the stack")
         }
+        if maxOutage == nil, results.contains(where: { $0.tally.outage > .zero }) {
+            notes.append("An outage that ends is no failure, unless you set --max-outage")
+        }
         if topology.orchestrator == .swarmd {
             notes.append(
                 "These seconds are swarmd's, which replaces a lost node sooner than Docker. Virtual machines run Docker's Swarm mode"

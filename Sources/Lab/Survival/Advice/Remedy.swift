@@ -101,6 +101,23 @@ struct Remedies {
         return setting("stop_grace_period", to: "10s", because: "is killed before it has finished its requests")
     }
 
+    /// Traefik asks the swarm for the addresses of tasks only every 15 seconds. The address of the service is always right.
+    var virtualAddress: Remedy? {
+        let owners = survey.probes.filter { $0.service == service.name }.map(\.port.owner)
+        guard !service.isTraefik, let proxy = survey.services.first(where: { $0.isTraefik && owners.contains($0.fullName) }),
+            !service.labels.contains(where: { $0.key.lowercased().hasSuffix(".lbswarm") && $0.value.lowercased() == "true" })
+        else { return nil }
+        // Traefik 3.2 has renamed the label, and refuses a service with labels of both names.
+        let isOld =
+            proxy["image"]?.contains(#/:v?(2|3\.[01])(\.|$)/#) == true
+            || service.labels.keys.contains { $0.hasPrefix("traefik.docker.") }
+        let label = "traefik.\(isOld ? "docker" : "swarm").lbswarm"
+        return Remedy(
+            service: service.name, key: "deploy.labels", flaw: "gets Traefik's requests at the addresses of tasks that are gone",
+            change: "labels: [\(label)=true]",
+            override: StackOverride(service: service.name, ["deploy.labels": .mapping([label: .text("true")])]))
+    }
+
     // MARK: Restarts
 
     var alwaysRestart: Remedy? {

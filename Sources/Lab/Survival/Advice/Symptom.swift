@@ -18,14 +18,15 @@ struct Symptom: Sendable {
         result.damages.filter { $0.service == service && kinds.contains($0.kind) }
     }
 
-    /// Returns true if one result is better than another by more than chance: with less damage, or a third of the failed requests.
+    /// Returns true if one result is better than another by more than chance: with less damage, or far fewer failed requests.
     func isBetter(_ result: TrialResult, than other: TrialResult) -> Bool {
         guard result.error == nil else { return false }
         guard other.error == nil else { return true }
         let (own, others) = (weight(of: result), weight(of: other))
         guard own == others else { return own < others }
-        return countsRequests && result.outage != .never && other.tally.failed >= 2
-            && result.tally.failed * 3 <= other.tally.failed
+        let (failed, before) = (result.tally.failed, other.tally.failed)
+        return countsRequests && result.outage != .never
+            && (before >= 2 && failed * 3 <= before || before >= 40 && failed * 2 <= before)
     }
 
     private func weight(of result: TrialResult) -> Int {
@@ -66,7 +67,9 @@ extension Symptom {
                 kind == .rollback ? "rollback_config" : "update_config",
                 result.timeline.spans.filter { $0.service == service.name }
             )
-            let order = result.tally.outage > .zero ? [remedies.oneAtATime(config), remedies.startFirst(config)] : []
+            let order =
+                result.tally.outage > .zero
+                ? [remedies.virtualAddress, remedies.oneAtATime(config), remedies.startFirst(config)] : []
             let isDown = result.has(.down, in: service)
             if kind == .release {
                 guard isDown || result.has(.paused, in: service) || result.tally.outage > .seconds(1) else { return nil }
@@ -100,7 +103,11 @@ extension Symptom {
             $0.name == service.name || $0.writableSources.isDisjoint(with: service.writableSources)
         }
         return [
-            gap.flatMap { Symptom(service, $0, [.down], countsRequests: true, [remedies.secondReplica, remedies.shortDelay]) },
+            gap.flatMap {
+                Symptom(
+                    service, $0, [.down], countsRequests: true,
+                    [remedies.virtualAddress, remedies.secondReplica, remedies.shortDelay])
+            },
             faults.first { $0.has(.down, in: service) }.flatMap {
                 Symptom(service, $0, [.down], [remedies.unlimitedRestarts, remedies.alwaysRestart])
             },

@@ -50,6 +50,7 @@ struct ServiceOutline: Sendable {
     }
 
     var publishesOnHost: Bool { (value["ports"]?.items ?? []).contains { $0["mode"]?.string == "host" } }
+    var isTraefik: Bool { self["image"]?.contains(#/(^|\/)traefik([:@]|$)/#) ?? false }
     var hasMounts: Bool { !(value["volumes"]?.items ?? []).isEmpty }
 
     /// The paths in the container of volumes and folders to which the service may write its data.

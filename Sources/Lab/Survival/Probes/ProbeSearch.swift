@@ -98,7 +98,7 @@ struct ProbeSearch: Sendable {
         }
         let own = ports.filter { $0.owner == service.fullName }.map { port in
             let site = route?.port == port.target && proxyPorts.isEmpty ? route : nil
-            return [Probe.Scheme.http, .https, .tcp].map {
+            return (port.target % 1000 == 443 ? [Probe.Scheme.https, .http, .tcp] : [.http, .https, .tcp]).map {
                 Probe(
                     service: service.name, port: port, scheme: $0, host: site?.host, path: site?.path ?? "/",
                     acceptsNotFound: true)
@@ -198,8 +198,4 @@ struct ProbeSearch: Sendable {
         }
         return .none
     }
-}
-
-extension ServiceOutline {
-    fileprivate var isTraefik: Bool { self["image"]?.contains(#/(^|\/)traefik([:@]|$)/#) ?? false }
 }

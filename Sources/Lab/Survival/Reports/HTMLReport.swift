@@ -5,12 +5,13 @@ import LabFile
 /// The report as one page without scripts, in the design of a lab's page.
 struct HTMLReport {
     let report: SurvivalReport
+    let style: String
     /// The files that belong to the report, relative to the page.
     let overrideFile: String?
     let labFiles: [Trial: String]
 
     /// Reads the style sheets that come with the programs.
-    static func style() throws -> String {
+    static func readStyle() throws -> String {
         guard let folder = ShippedFiles.folder("page", with: "report.css") else {
             throw LabError("the file page/report.css of Swarmlab is missing: install it again")
         }
@@ -18,14 +19,14 @@ struct HTMLReport {
             .joined()
     }
 
-    func text() throws -> String {
+    var text: String {
         let state = report.exitStatus == 0 ? report.unprobed.isEmpty ? "survived" : "unknown" : "failed"
         let page: Markup = """
             <!DOCTYPE html>
             <!-- \(ReportFiles.signature) -->
             <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
             <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-            <title>Does \(report.stack.name) survive?</title><style>\(Markup(stringLiteral: try Self.style()))</style></head>
+            <title>Does \(report.stack.name) survive?</title><style>\(Markup(stringLiteral: style))</style></head>
             <body class="report"><header><h1>Does \(report.stack.name) survive?</h1><p id="notice">\(report.setting)</p></header>
             <main><p class="conclusion \(state)">\(report.conclusion)</p>
             \(list(report.objections + report.notes))

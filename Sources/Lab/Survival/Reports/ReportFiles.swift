@@ -10,13 +10,14 @@ package struct ReportFiles {
 
     private let folder: URL
     private let inputs: Set<String>
+    private let style: String
 
     /// - Parameter inputs: the Compose files. An earlier override among them stays as it is.
     /// - Throws: ``LabError`` if the report could not be written, which is better known before the trials.
     package init(in folder: URL, inputs: [URL]) throws {
         self.folder = folder.absoluteURL
         self.inputs = Set(inputs.map { $0.absoluteURL.resolvingSymlinksInPath().path })
-        _ = try HTMLReport.style()
+        style = try HTMLReport.readStyle()
         try? FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         guard !folder.isFile, FileManager.default.isWritableFile(atPath: folder.path) else {
             throw LabError("cannot write the report to the folder \(folder.path): choose another one with --output")
@@ -59,7 +60,8 @@ package struct ReportFiles {
         }
 
         try save(
-            try HTMLReport(report: report, overrideFile: changes.isEmpty ? nil : override, labFiles: labFiles).text(), as: page)
+            HTMLReport(report: report, style: style, overrideFile: changes.isEmpty ? nil : override, labFiles: labFiles).text,
+            as: page)
         return lines + ["Wrote \(shown(page)), with a time line of each trial"]
     }
 

@@ -18,7 +18,9 @@ def test_data_that_stay_behind_fail_and_get_advice_that_docker_accepts() -> None
     assert_names_the_flaw(report)
     assert ElementTree.parse("junit.xml").getroot().get("failures") == "1"
     assert Path("compose.yaml").read_text() == original
-    merged = subprocess.check_output(["docker", "stack", "config", "-c", "compose.yaml", "-c", "survive.override.yaml"], text=True)
+    # The client of Debian 12 cannot print a stack.
+    docker = subprocess.check_output(["machine", "image", "unpack"], text=True).strip() + "/usr/bin/docker"
+    merged = subprocess.check_output([docker, "stack", "config", "-c", "compose.yaml", "-c", "survive.override.yaml"], text=True)
     assert "node.labels.data.shop_db == yes" in merged
     assert lab("validate", "survive-labs/drain-manager-2.yaml").returncode == 0
 

@@ -49,6 +49,14 @@ import Testing
         #expect(!changed.rollout("update_config").startsFirst && !changed.rollout("rollback_config").startsFirst)
     }
 
+    @Test func `an override never adds a second test to a health check`() throws {
+        for (settings, needsEdit) in [("healthcheck: {test: [CMD, \"true\"]}", true), ("init: true", false)] {
+            let project = try Project(web: settings)
+            let remedy = Remedies(service: project.services[0], survey: project.survey).healthCheck(replaces: true)
+            #expect(remedy?.override.removesKeys == needsEdit)
+        }
+    }
+
     @Test func `several writers are not moved to one node`() throws {
         let loss = [TrialResult(.power, "manager-2", damage: .lostData)]
         #expect(symptoms(try Project(web: "volumes: [\"data:/data\"], deploy: {replicas: 2}"), loss).isEmpty)

@@ -40,17 +40,21 @@ struct Remedies {
             return nil
         }
         let start = Int((survey.startTime * (survey.isEmulated ? 3 : 1) * 1.5).seconds.rounded())
-        var settings: [String: ComposeValue] = [
+        let settings: [String: ComposeValue] = [
             "healthcheck.test": .list([.text("CMD-SHELL"), .text(command)]),
             "healthcheck.interval": .text(survey.isEmulated ? "5s" : "2s"),
             "healthcheck.timeout": .text(survey.isEmulated ? "20s" : "5s"), "healthcheck.retries": .literal("3"),
             "healthcheck.start_period": .text("\(start)s"),
         ]
-        if service.has("healthcheck.disable") { settings["healthcheck.disable"] = .null }
+        // `docker stack deploy` would append the words of a later test to those of the first.
+        let removals = ["healthcheck.test", "healthcheck.disable"].filter(service.has).map {
+            StackOverride(service: service.name, [$0: .null])
+        }
         return Remedy(
             service: service.name, key: "healthcheck.test",
             flaw: isChecked ? "has a health check that also passes while it does not answer" : "has no health check",
-            change: "healthcheck: \(command)", override: StackOverride(service: service.name, settings))
+            change: "healthcheck: \(command)",
+            override: StackOverride(removals + [StackOverride(service: service.name, settings)]))
     }
 
     /// - Parameter config: `update_config` or `rollback_config`.

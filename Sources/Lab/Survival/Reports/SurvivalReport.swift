@@ -179,7 +179,7 @@ extension Advice {
 
     /// The change, then what the user has to do besides using the override file.
     var instructions: [String] {
-        [remedy.change + (remedy.override.removesKeys ? " (edit your file: an override cannot remove a setting)" : "")]
+        [remedy.change + (remedy.override.removesKeys ? " (edit your file: an override cannot replace this setting)" : "")]
             + (remedy.nodeLabel.map { ["first label the node that has the data: docker node update --label-add \($0)=yes NODE"] }
                 ?? [])
     }

@@ -4,8 +4,9 @@ extension SurvivalReport {
     /// The report for a terminal. Names and messages of services contain no control characters.
     package var text: String {
         var lines = ["\(stack.name) on \(setting)", ""]
+        let marks: [Verdict: String] = [.survived: "ok", .unknown: "?", .failed: "FAIL", .error: "ERROR"]
         let rows = results.map {
-            [(verdict(of: $0) == .survived ? "ok" : verdict(of: $0) == .unknown ? "?" : "FAIL"), $0.trial.title.printableLine]
+            [marks[verdict(of: $0), default: ""], $0.trial.title.printableLine]
                 + figures(of: $0)
         }
         let table = [["", "", "failed requests", "outage", "back after"]] + rows

@@ -10,8 +10,8 @@ struct Recovery {
         var doomed: Set<String> = []
         /// A node whose loss the managers have to notice.
         var lostNode: String?
-        /// A node that has to be ready again.
-        var returningNode: String?
+        /// True if all nodes have to be ready again.
+        var needsAllNodes = false
         /// A service whose update has to reach its end, good or bad.
         var released: String?
     }
@@ -43,7 +43,7 @@ struct Recovery {
         let isReleasing =
             release != nil && !keepsRelease && !["rollback_completed", "rollback_paused"].contains(release?.updateStatus?.state)
         let isUnnoticed = sample.nodes.contains {
-            $0.hostname == goal.lostNode && $0.status.state != "down" || $0.hostname == goal.returningNode && !$0.isReady
+            $0.hostname == goal.lostNode && $0.status.state != "down" || goal.needsAllNodes && !$0.isReady
         }
         lacking = goal.tasks.reduce(into: [:]) { lacking, entry in
             let running = sample.running(entry.key).filter { !$0.isBroken }

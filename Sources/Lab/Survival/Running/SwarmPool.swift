@@ -36,15 +36,16 @@ final class SwarmPool: Sendable {
         for await swarm in idle {
             defer { release.yield(swarm) }
             let start = SuspendingClock.now
-            var result = try await attempt(trial, with: changes, on: swarm)
-            if result.error != nil { result = try await attempt(trial, with: changes, on: swarm) }
+            let result = try await attempt(trial, with: changes, on: swarm, repeats: true)
             report { ($0.done, $0.time) = ($0.done + 1, $0.time + (.now - start)) }
             return result
         }
         throw CancellationError()
     }
 
-    private func attempt(_ trial: Trial, with changes: StackOverride, on swarm: TestSwarm) async throws -> TrialResult {
+    private func attempt(_ trial: Trial, with changes: StackOverride, on swarm: TestSwarm, repeats: Bool) async throws
+        -> TrialResult
+    {
         do {
             let status = try await swarm.deploy(for: trial, with: changes)
             if let failed = status.services.first(where: { !$0.isComplete }) {
@@ -54,7 +55,8 @@ final class SwarmPool: Sendable {
         } catch {
             try Task.checkCancellation()
             await swarm.discard()
-            return TrialResult(trial: trial, error: "\(error)")
+            guard repeats, !(error is TrialRunner.StillBusy) else { return TrialResult(trial: trial, error: "\(error)") }
+            return try await attempt(trial, with: changes, on: swarm, repeats: false)
         }
     }
 

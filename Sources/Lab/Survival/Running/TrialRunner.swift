@@ -7,6 +7,13 @@ import Processes
 
 /// Does one trial on a new deployment: sends requests, causes the event, and watches until the stack is back or the swarm has given up.
 actor TrialRunner {
+    /// The swarm is still at work when the time is over. Other machines would be no faster.
+    struct StillBusy: Error, CustomStringConvertible {
+        let after: Duration
+
+        var description: String { "the swarm is still busy after \(after.brief): give it a longer --timeout" }
+    }
+
     /// The state in which a wait for the swarm has ended.
     private struct Outcome {
         /// The reasons why services are not back, by their names in the Compose file.
@@ -175,7 +182,7 @@ actor TrialRunner {
         try await apply(.kill, to: machines)
         timeline.note(action: "power on", at: traffic.now)
         try await apply(.start, to: machines)
-        return try await settle(.init(tasks: counts, doomed: doomed))
+        return try await settle(.init(tasks: counts, doomed: doomed, needsAllNodes: true))
     }
 
     /// Takes a node away until the swarm has done what it can, as long as a real server's reboot lasts. The node returns after a reboot
@@ -205,17 +212,13 @@ actor TrialRunner {
             traffic.readmit(node)
         }
         // The tasks of a node that has kept its power may go on.
-        return (
-            first,
-            try await settle(
-                .init(tasks: counts, doomed: [.cut, .drain].contains(trial.kind) ? [] : goal.doomed, returningNode: node))
-        )
+        let doomed = [.cut, .drain].contains(trial.kind) ? [] : goal.doomed
+        return (first, try await settle(.init(tasks: counts, doomed: doomed, needsAllNodes: true)))
     }
 
     private func tasks(on machines: [String]) -> Set<String> {
-        Set(
-            survey.services.flatMap { sample.running($0.fullName) }.filter { machines.contains(sample.node(of: $0) ?? "") }.map(
-                \.id))
+        let running = survey.services.flatMap { sample.running($0.fullName) }
+        return Set(running.filter { machines.contains(sample.node(of: $0) ?? "") }.map(\.id))
     }
 
     private func apply(_ verb: Fault.Verb, to machines: [String]) async throws {
@@ -262,20 +265,22 @@ actor TrialRunner {
             if let complete = recovery.completeSince, unsteadyServices.isEmpty, traffic.now - complete >= calm {
                 return Outcome(since: complete)
             }
-            let isGood = recovery.completeSince != nil && unsteadyServices.isEmpty
-            guard !isGood, traffic.now > min(deadline, recovery.lastProgress + patience(for: recovery)) else { continue }
-            var outcome = Outcome(isSilent: !unsteadyServices.isEmpty)
-            for service in survey.services {
-                outcome.missing[service.name] = recovery.lacking[service.fullName].map { "has \($0)" }
-                if recovery.lacking.isEmpty, unsteadyServices.contains(service.name) {
-                    outcome.missing[service.name] = "runs, but does not answer"
-                }
-            }
-            guard !outcome.missing.isEmpty || goal.released != nil else {
-                throw LabError("the swarm is still busy after \(timeout.brief): give it a longer --timeout")
-            }
-            return outcome
+            guard recovery.completeSince == nil || !unsteadyServices.isEmpty else { continue }
+            if traffic.now > recovery.lastProgress + patience(for: recovery) { return outcome(of: recovery) }
+            guard traffic.now < deadline else { throw StillBusy(after: timeout) }
         }
+    }
+
+    /// Describes a swarm that has given up. A service that lacks tasks explains why others do not answer.
+    private func outcome(of recovery: Recovery) -> Outcome {
+        let silent = unsteadyServices
+        var outcome = Outcome(isSilent: !silent.isEmpty, since: recovery.lastProgress)
+        for service in survey.services {
+            let isMute = recovery.lacking.isEmpty && silent.contains(service.name)
+            outcome.missing[service.name] =
+                isMute ? "runs, but does not answer" : recovery.lacking[service.fullName].map { "has \($0)" }
+        }
+        return outcome
     }
 
     /// Returns the seconds for which nothing may happen before the swarm counts as having given up.
@@ -289,10 +294,8 @@ actor TrialRunner {
 
     /// The services whose probes have had a failure lately.
     private var unsteadyServices: Set<String> {
-        Set(
-            traffic.probes.indices.filter { traffic.now - (traffic.steadySince($0) ?? .infinity) < calm }.map {
-                traffic.probes[$0].service
-            })
+        let unsteady = traffic.probes.indices.filter { traffic.now - (traffic.steadySince($0) ?? .infinity) < calm }
+        return Set(unsteady.map { traffic.probes[$0].service })
     }
 
     /// Watches the probes for a while, because no manager can replace a task.

@@ -17,8 +17,7 @@ def test_a_stack_gets_the_advice_for_its_flaw_and_no_other(stack: str) -> None:
 def test_three_runs_agree_and_the_override_ends_all_advice() -> None:
     Path("compose.yaml").write_text((STACKS.parent / "shop" / "compose.yaml").read_text())
     reports = [survive() for _ in range(3)]
-    # After all machines were off, the swarm places tasks by chance.
-    verdicts = [[(trial["id"], trial["verdict"]) for trial in report["trials"] if trial["id"] != "blackout"] for report in reports]
+    verdicts = [[(trial["id"], trial["verdict"]) for trial in report["trials"]] for report in reports]
     advice = [[(advice["line"], advice["change"]) for advice in report["advice"]] for report in reports]
     assert verdicts[0] == verdicts[1] == verdicts[2]
     assert advice[0] == advice[1] == advice[2] != []

@@ -236,7 +236,18 @@ struct FindingLab {
                     ["name": "power on", "fault": Self.flow(["start": node])]
                 )
             }
-        guard trial.kind != .blackout else { return [leave, comeBack, ["wait": "10s"]] }
+        guard trial.kind != .blackout else {
+            let resumed: [Step] =
+                result.pausedNode.map {
+                    [
+                        [
+                            "name": "the paused node takes tasks again", "on": manager,
+                            "run": Self.script("docker node update --availability active \($0)"), "until": limit,
+                        ]
+                    ]
+                } ?? []
+            return [leave, comeBack, ["wait": "20s"]] + resumed
+        }
         let noticed: Step = [
             "name": "the swarm notices it", "on": manager,
             "run": Self.script("docker node inspect --format '{{.Status.State}}' \(trial.subject)"),

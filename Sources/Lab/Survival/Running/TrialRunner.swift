@@ -35,6 +35,8 @@ actor TrialRunner {
     private var managers: [String]
     /// The numbers of running tasks before the trial, by the names of services in the swarm.
     private let counts: [String: Int]
+    /// The node that takes no new tasks, and the name in the swarm of the service that has to leave it.
+    private var paused: (node: String, service: String)?
     private var timeline = Timeline()
     private var damages: [Damage] = []
     private var remarks: [String] = []
@@ -67,7 +69,7 @@ actor TrialRunner {
     private func measure() async throws -> TrialResult {
         let failure = try await prepare()
         if failure != nil { remarks.append("the update before it has failed") }
-        let paused = try await pauseHome()
+        try await pauseHome()
         let markers = try await VolumeMarkers(in: lab, sample: sample, survey: survey)
         let (origin, earlier) = (traffic.now, traffic.requests.count)
         timeline.note(action: trial.title, at: origin)
@@ -77,7 +79,7 @@ actor TrialRunner {
         result.requests = traffic.requests.dropFirst(earlier).map {
             Request(probe: $0.probe, client: $0.client, node: $0.node, sent: $0.sent - origin, failure: $0.failure)
         }
-        (result.tally, result.pausedNode) = (Tally(result.requests), paused)
+        (result.tally, result.pausedNode) = (Tally(result.requests), paused?.node)
         result.outage = last.isSilent ? .never : first.isSilent ? .withNode : .after(result.tally.outage)
         let lastFailure = result.requests.filter { $0.failure != nil }.map(\.sent).max() ?? 0
         result.back =
@@ -117,18 +119,36 @@ actor TrialRunner {
     }
 
     /// Keeps new tasks away from the node of a single task with data, if another node can take it. Chance would decide otherwise.
-    ///
-    /// - Returns: the paused node.
-    private func pauseHome() async throws -> String? {
-        guard let service, !service.isGlobal, counts[service.fullName] == 1, survey.data[service.name]?.isEmpty == false,
-            let home = sample.running(service.fullName).first.flatMap(sample.node)
-        else { return nil }
-        let others = sample.nodes.filter { $0.hostname != home }.map {
-            Layout.Node(name: $0.hostname, isManager: $0.role == .manager, labels: $0.spec.labels ?? [:])
+    private func pauseHome() async throws {
+        for service in trial.kind == .blackout ? survey.services : survey.services.filter({ $0.name == trial.service }) {
+            guard !service.isGlobal, counts[service.fullName] == 1, survey.data[service.name]?.isEmpty == false,
+                let home = sample.running(service.fullName).first.flatMap(sample.node)
+            else { continue }
+            let others = sample.nodes.filter { $0.hostname != home }.map {
+                Layout.Node(name: $0.hostname, isManager: $0.role == .manager, labels: $0.spec.labels ?? [:])
+            }
+            guard others.contains(where: { node in service.constraints.allSatisfy { $0.admits(node) } }) else { continue }
+            paused = (home, service.fullName)
+            return try await onManager("docker node update --availability pause \(ShellWord.quote(home))")
         }
-        guard others.contains(where: { node in service.constraints.allSatisfy { $0.admits(node) } }) else { return nil }
-        try await onManager("docker node update --availability pause \(ShellWord.quote(home))")
-        return home
+    }
+
+    /// Activates the paused node as soon as the task with data has another one, because other tasks may need it.
+    private func resumeHome(replacing doomed: Set<String>) async throws {
+        guard let paused else { return }
+        let (deadline, id) = (traffic.now + 20 * calm, sample.service(paused.service)?.id)
+        while traffic.now < deadline {
+            let hasAnswered = try await refresh()
+            if hasAnswered,
+                sample.tasks.contains(where: {
+                    $0.serviceID == id && $0.isWanted && !doomed.contains($0.id) && sample.node(of: $0) != nil
+                })
+            {
+                break
+            }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+        try await onManager("docker node update --availability active \(ShellWord.quote(paused.node))")
     }
 
     // MARK: Events
@@ -182,6 +202,7 @@ actor TrialRunner {
         try await apply(.kill, to: machines)
         timeline.note(action: "power on", at: traffic.now)
         try await apply(.start, to: machines)
+        try await resumeHome(replacing: doomed)
         return try await settle(.init(tasks: counts, doomed: doomed, needsAllNodes: true))
     }
 

@@ -127,7 +127,10 @@ actor TrialRunner {
             let others = sample.nodes.filter { $0.hostname != home }.map {
                 Layout.Node(name: $0.hostname, isManager: $0.role == .manager, labels: $0.spec.labels ?? [:])
             }
-            guard others.contains(where: { node in service.constraints.allSatisfy { $0.admits(node) } }) else { continue }
+            // Advice may have added one.
+            let constraints = (sample.service(service.fullName)?.spec.taskTemplate.placement?.constraints ?? []).compactMap(
+                Constraint.init)
+            guard others.contains(where: { node in constraints.allSatisfy { $0.admits(node) } }) else { continue }
             paused = (home, service.fullName)
             return try await onManager("docker node update --availability pause \(ShellWord.quote(home))")
         }

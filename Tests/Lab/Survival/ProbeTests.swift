@@ -84,6 +84,24 @@ import Testing
         #expect(try await search(answering: answer) == result)
     }
 
+    @Test(arguments: ["hello", ""])
+    func `a server that closes at once has answered only if it has greeted`(greeting: String) async throws {
+        let server = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup).childChannelInitializer { channel in
+            channel.eventLoop.execute {
+                channel.writeAndFlush(ByteBuffer(string: greeting)).whenComplete { _ in channel.close(promise: nil) }
+            }
+            return channel.eventLoop.makeSucceededVoidFuture()
+        }.bind(host: "127.0.0.1", port: 0).get()
+        defer { server.close(promise: nil) }
+        let probe = Probe(
+            service: "db", port: .init(owner: "db", target: 1, number: try #require(server.localAddress?.port)), scheme: .tcp)
+        let connection = try await ProbeConnection(to: "127.0.0.1", for: probe, timeout: .seconds(30))
+        // A busy host may need several checks until the connection is closed.
+        var isOpen = true
+        for _ in 0..<(greeting.isEmpty ? 300 : 5) where isOpen { isOpen = (try? await connection.checkOpen()) != nil }
+        #expect(isOpen == !greeting.isEmpty)
+    }
+
     @Test func `a probe of the user has to get a good answer first`() async throws {
         let error = await #expect(throws: LabError.self) {
             try await search(answering: "HTTP/1.0 404 No\r\n\r\n", wishes: ["/helth"])

@@ -3,6 +3,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import NIOSSL
+import Synchronization
 
 /// A client's connection to a published port of one node.
 struct ProbeConnection: Sendable {
@@ -30,6 +31,7 @@ struct ProbeConnection: Sendable {
     private let probe: Probe
     private let address: String
     private let timeout: Duration
+    private let greeting: GreetingReader
 
     /// The certificates of a stack are for its real names, or missing in a lab.
     private static let context = Result {
@@ -41,15 +43,18 @@ struct ProbeConnection: Sendable {
     /// - Parameter timeout: for connecting, and for each response.
     init(to address: String, for probe: Probe, timeout: Duration) async throws(Failure) {
         (self.probe, self.address, self.timeout) = (probe, address, timeout)
+        let greeting = GreetingReader()
+        self.greeting = greeting
         do {
             channel = try await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup).connectTimeout(TimeAmount(timeout))
-                .channelInitializer { channel in channel.eventLoop.makeCompletedFuture { try Self.configure(channel, for: probe) }
+                .channelInitializer { channel in
+                    channel.eventLoop.makeCompletedFuture { try Self.configure(channel, for: probe, greeting: greeting) }
                 }
                 .connect(to: SocketAddress(ipAddress: address, port: probe.port.number)).get()
         } catch ChannelError.connectTimeout { throw .timedOut } catch { throw .refused }
     }
 
-    private static func configure(_ channel: any Channel, for probe: Probe) throws {
+    private static func configure(_ channel: any Channel, for probe: Probe, greeting: GreetingReader) throws {
         let pipeline = channel.pipeline.syncOperations
         if probe.scheme == .https {
             // TLS has no server name for an address.
@@ -57,7 +62,7 @@ struct ProbeConnection: Sendable {
             let named = try? NIOSSLClientHandler(context: context, serverHostname: probe.host)
             try pipeline.addHandler(named ?? NIOSSLClientHandler(context: context, serverHostname: nil))
         }
-        guard probe.scheme != .tcp else { return try pipeline.addHandler(GreetingReader()) }
+        guard probe.scheme != .tcp else { return try pipeline.addHandler(greeting) }
         try pipeline.addHandler(RequestDelay())
         try pipeline.addHTTPClientHandlers()
         try pipeline.addHandler(ResponseReader())
@@ -74,27 +79,17 @@ struct ProbeConnection: Sendable {
             "Connection": keepsAlive ? "keep-alive" : "close",
         ]
         let head = HTTPRequestHead(version: .http1_1, method: .GET, uri: probe.path, headers: headers)
-        return try await result { pipeline in
+        let response = channel.eventLoop.submit {
+            let pipeline = channel.pipeline.syncOperations
             try pipeline.handler(type: RequestDelay.self).pause = TimeAmount(pause)
             let response = try pipeline.handler(type: ResponseReader.self).next(on: channel.eventLoop, within: timeout + pause)
             channel.write(HTTPClientRequestPart.head(head), promise: nil)
             channel.writeAndFlush(HTTPClientRequestPart.end(nil), promise: nil)
             return response
-        }
-    }
-
-    /// Waits a moment for a proxy without a server to close the connection.
-    func checkOpen() async throws(Failure) {
-        try await result { try $0.handler(type: GreetingReader.self).stays(on: channel) }
-    }
-
-    private func result<Value: Sendable>(
-        _ begin: @escaping @Sendable (ChannelPipeline.SynchronousOperations) throws -> EventLoopFuture<Value>
-    ) async throws(Failure) -> Value {
-        let future = channel.eventLoop.submit { try begin(channel.pipeline.syncOperations) }.flatMap { $0 }
+        }.flatMap { $0 }
         do {
             return try await withTaskCancellationHandler {
-                try await future.get()
+                try await response.get()
             } onCancel: {
                 close()
             }
@@ -102,6 +97,12 @@ struct ProbeConnection: Sendable {
             // A closed channel has no handlers.
             throw error as? Failure ?? .closed
         }
+    }
+
+    /// Waits a moment for a proxy without a server to close the connection.
+    func checkOpen() async throws(Failure) {
+        try? await Task.sleep(for: .milliseconds(100))
+        guard channel.isActive || greeting.hasGreeted.load(ordering: .acquiring) else { throw .closed }
     }
 }
 
@@ -177,16 +178,10 @@ private final class ResponseReader: ChannelInboundHandler {
 }
 
 /// Notices the first bytes of a server that speaks first.
-private final class GreetingReader: ChannelInboundHandler {
+private final class GreetingReader: ChannelInboundHandler, Sendable {
     typealias InboundIn = ByteBuffer
 
-    private var hasGreeted = false
+    let hasGreeted = Atomic(false)
 
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) { hasGreeted = true }
-
-    func stays(on channel: any Channel) -> EventLoopFuture<Void> {
-        channel.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(100)) {
-            guard self.hasGreeted || channel.isActive else { throw ProbeConnection.Failure.closed }
-        }.futureResult
-    }
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) { hasGreeted.store(true, ordering: .releasing) }
 }

@@ -74,6 +74,7 @@ extension Survey {
             let failures = Dictionary(grouping: traffic.requests.filter { $0.failure != nil }, by: \.probe)
             for (index, own) in failures.sorted(by: { $0.key < $1.key }) {
                 let (subject, reason) = ("\(probes[index].service) at \(probes[index].url)", own[0].failure ?? "")
+                guard isFinal || probes[index].scheme != .tcp else { continue }
                 probes[index].holdsConnections = false
                 notes.append(
                     isFinal

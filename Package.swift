@@ -331,7 +331,7 @@ let package = Package(
             swiftSettings: settings),
         .testTarget(
             name: "LabSurvivalTests",
-            dependencies: ["LabFakes", "LabSurvival", "LabCompose", "LabFile", "MachineCore", "DockerAPI"] + nio,
+            dependencies: ["LabFakes", "LabSurvival", "LabCore", "LabCompose", "LabFile", "MachineCore", "DockerAPI"] + nio,
             path: "Tests/Lab/Survival", swiftSettings: settings),
         .testTarget(
             name: "LabComposeTests", dependencies: ["LabFakes", "LabCompose", "LabFile"], path: "Tests/Lab/Compose",

@@ -1,4 +1,5 @@
 import DockerAPI
+import LabCore
 import LabFakes
 import Testing
 

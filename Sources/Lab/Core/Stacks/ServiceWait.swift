@@ -13,12 +13,6 @@ public struct ServiceWait {
         case services([ServiceGoal])
     }
 
-    private struct Sample {
-        let nodes: [SwarmNode]
-        let services: [SwarmService]
-        let tasks: [SwarmTask]
-    }
-
     private let lab: Workspace
     private let selection: Selection
     private let deadline: SuspendingClock.Instant
@@ -58,15 +52,13 @@ public struct ServiceWait {
     }
 
     /// Returns nil if no manager answers, and there is time to try again.
-    private mutating func sample() async throws -> Sample? {
+    private mutating func sample() async throws -> SwarmSample? {
         // Emulated machines need seconds for an answer.
         let limit = min(max(deadline - .now, lab.topology.isLight ? .seconds(5) : .seconds(15)), .seconds(30))
         do {
             if manager == nil { manager = try await lab.answeringManager(within: limit) }
             let swarm = try await lab.fleet.swarm(of: manager ?? "")
-            return try await withTimeout(limit) {
-                Sample(nodes: try await swarm.nodes(), services: try await swarm.services(), tasks: try await swarm.tasks())
-            }
+            return try await withTimeout(limit) { try await SwarmSample(from: swarm) }
         } catch {
             try Task.checkCancellation()
             guard .now < deadline else { throw manager.map { LabError("the manager \($0) does not answer: \(error)") } ?? error }
@@ -75,7 +67,7 @@ public struct ServiceWait {
         }
     }
 
-    private mutating func judge(_ sample: Sample) -> StackStatus {
+    private mutating func judge(_ sample: SwarmSample) -> StackStatus {
         let (now, lost) = (SuspendingClock.now, Set(sample.nodes.filter { !$0.isReady }.map(\.id)))
         let tasks = sample.tasks.filter { !lost.contains($0.nodeID ?? "") }
         for task in tasks where task.status.state == "running" && starts[task.id] == nil { starts[task.id] = now }
@@ -107,7 +99,7 @@ public struct ServiceWait {
     }
 
     /// Asks each node for the image of each task whose name was loaded. Nodes prefer a published image of the same name.
-    private func withBuildsChecked(_ status: StackStatus, _ sample: Sample) async throws -> StackStatus {
+    private func withBuildsChecked(_ status: StackStatus, _ sample: SwarmSample) async throws -> StackStatus {
         var status = status
         let machines = try await lab.machines()
         for (index, judged) in status.services.enumerated() where judged.isComplete {

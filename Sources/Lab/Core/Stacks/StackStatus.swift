@@ -126,9 +126,7 @@ private struct ServiceTasks {
         } else if isCounted, new.isEmpty, !isUpdating {
             status.hasFinished = status.wanted > 0 && running.isEmpty
             status.earlierFailures = newest.map { "\(failures.count) of its tasks failed before, the last with: \(explain($0))" }
-        } else if let waiting = current.first(where: { $0.status.state == "pending" && $0.status.error?.isEmpty == false }),
-            !isCounted
-        {
+        } else if let waiting = current.first(where: \.isBlocked), !isCounted {
             (status.reason, status.hasFailed) = (waiting.status.error, true)
         } else if tasks.isEmpty, outdated.isEmpty, replicas == nil {
             (status.reason, status.hasFailed) = ("no suitable node (none satisfies its constraints)", true)
@@ -183,6 +181,8 @@ extension SwarmTask {
     fileprivate var time: Int64 { status.timestamp?.nanoseconds ?? 0 }
     package var hasEnded: Bool { ["complete", "failed", "rejected"].contains(status.state) }
     package var isWanted: Bool { !hasEnded && ["ready", "running", "complete"].contains(desiredState) }
+    /// True if the swarm has found no node for the task.
+    package var isBlocked: Bool { status.state == "pending" && status.error?.isEmpty == false && isWanted }
 
     /// For how long a task that has ended has existed; nil if it never had a container.
     fileprivate var lifetime: Duration? {

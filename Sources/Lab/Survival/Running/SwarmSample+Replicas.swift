@@ -1,12 +1,7 @@
 import DockerAPI
 import LabCore
 
-/// A swarm as a manager reports it at one instant.
-struct SwarmSample: Sendable {
-    var nodes: [SwarmNode]
-    var services: [SwarmService]
-    var tasks: [SwarmTask]
-
+extension SwarmSample {
     func service(_ fullName: String) -> SwarmService? { services.first { $0.spec.name == fullName } }
 
     /// Returns the name of a task's node.
@@ -27,16 +22,7 @@ struct SwarmSample: Sendable {
     func replica(of task: SwarmTask) -> String { task.slot.flatMap { $0 > 0 ? "\($0)" : nil } ?? node(of: task) ?? "" }
 }
 
-extension SwarmSample {
-    init(from swarm: any SwarmClient) async throws {
-        self.init(nodes: try await swarm.nodes(), services: try await swarm.services(), tasks: try await swarm.tasks())
-    }
-}
-
 extension SwarmTask {
-    /// True if the swarm has found no node for the task.
-    var isBlocked: Bool { status.state == "pending" && status.error?.isEmpty == false && isWanted }
-
     /// True for a task of the release that `break-release.sh` makes.
     var isBroken: Bool { spec.container?.command?.first?.hasPrefix("/.lab/") ?? false }
 }

@@ -17,7 +17,7 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 # Test environments need root. Everything is built as the user.
 AS_ROOT = scripts/as-root
 
-.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-network test-servers test-servers-long test-survival test-survival-long test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-servers bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
+.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-course test-network test-servers test-servers-long test-survival test-survival-long test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-servers bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
@@ -159,9 +159,14 @@ test-node-faults: NODE_TESTS = --filter $(FAULT_TESTS)
 test-node-swarm: NODE_TESTS += --skip $(SERVICE_TESTS) --skip $(FAULT_TESTS)
 test-node-services test-node-faults test-node-swarm: test-node
 
-test-page: export SWARMLAB_SWARMD = $(TESTED)/swarmd
+test-page test-course: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-page: test-build ## test the page of labs in Chromium
 	$(AS_ROOT) scripts/test/page
+
+LESSONS ?=
+
+test-course: test-build ## follow all lessons on the page, as a student and as a careless learner: LESSONS=stacks and SEED=17 choose
+	LESSONS='$(LESSONS)' SEED=$(SEED) $(AS_ROOT) scripts/test/page --course
 
 test-hosts: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-hosts: test-build ## test labs and a class on two other computers
@@ -251,8 +256,11 @@ test-clients: test-build ## run Compose, Traefik, Prometheus, Ansible and the ne
 # These labs need checkpoints, or modules that not every host's kernel has.
 VM_LABS = rewind encrypted-network routing-mesh hardware-faults shared-storage
 
+# These lessons do not fit into the time of `make test`. `make labs` runs them.
+LONG_LABS = broken data networking placement stacks troubleshooting
+
 # The lab `faults` has a target of its own, because it mostly waits, and other tests can run meanwhile.
-LABS ?= $(filter-out $(VM_LABS) faults,$(patsubst labs/%.yaml,%,$(wildcard labs/*.yaml)))
+LABS ?= $(filter-out $(VM_LABS) $(LONG_LABS) faults,$(patsubst labs/%.yaml,%,$(wildcard labs/*.yaml)))
 
 test-lab test-lab-faults: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-lab: test-build ## run the labs on light machines: LABS=swarm-mode chooses some

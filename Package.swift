@@ -118,7 +118,7 @@ let package = Package(
             path: "Sources/Lab/Page", swiftSettings: settings),
         // A lab for each student, on one or several hosts.
         .target(
-            name: "LabClasses", dependencies: ["LabCore", "LabHosts", "LabFile", "MachineCore", "Processes"] + crypto,
+            name: "LabClasses", dependencies: ["LabCore", "LabHosts", "LabFile", "MachineCore", "Processes"] + crypto + nio,
             path: "Sources/Lab/Classes", resources: scripts, swiftSettings: settings),
         // `lab try --survive`: updates and faults for a stack, with advice and reports.
         .target(

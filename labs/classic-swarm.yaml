@@ -6,6 +6,25 @@ name: classic-swarm
 description:
   en: Combine engines to one Docker host with classic Swarm and Consul.
   fr: Réunir plusieurs moteurs en un seul hôte Docker avec le Swarm classique et Consul.
+lesson:
+  title: {en: "Classic Swarm (before 2016)", fr: "Le Swarm classique (avant 2016)"}
+  order: 160
+  level: advanced
+  duration: 25m
+  goals:
+    en: |
+      * Understand the tutorials from before swarm mode.
+      * Find a firewall that hides a node.
+    fr: |
+      * Comprendre les tutoriels d'avant le mode swarm.
+      * Trouver un pare-feu qui cache un nœud.
+  summary:
+    en: |
+      * Classic Swarm made many engines look like one, and needed a directory for that.
+      * Docker has replaced it by swarm mode.
+    fr: |
+      * Le Swarm classique faisait passer plusieurs moteurs pour un seul, et avait besoin d'un annuaire.
+      * Docker l'a remplacé par le mode swarm.
 
 standIns: true
 strict: true
@@ -28,20 +47,20 @@ steps:
       en: |
         # Swarm before Swarm
         Until 2016, Docker itself knew no swarms. A separate program made many Docker engines look like a single one. To find them, it needs
-        a directory, and the directory needs a machine. Create it in the tab `host`, the shell of your own computer:
+        a directory, and the directory needs a machine. Create it in the shell of your own computer:
 
         ${run}
 
-        Type this command into the shell below, or press `r`.
+        Type this command into the shell that it names.
       fr: |
         # Swarm avant Swarm
         Jusqu'en 2016, Docker lui-même ne connaissait pas les swarms. Un programme à part faisait passer plusieurs moteurs Docker pour un
-        seul. Pour les trouver, il lui faut un annuaire, et à l'annuaire, une machine. Créez-la dans l'onglet `host`, le shell de votre
+        seul. Pour les trouver, il lui faut un annuaire, et à l'annuaire, une machine. Créez-la dans le shell de votre
         propre ordinateur :
 
         ${run}
 
-        Tapez cette commande dans le shell ci-dessous, ou appuyez sur `r`.
+        Tapez cette commande dans le shell indiqué.
     on: host
     run: docker-machine create -d virtualbox consul
     timeout: 15m
@@ -51,6 +70,8 @@ steps:
       on: consul
       run: docker info
       missing: {en: The machine `consul` does not run yet., fr: La machine `consul` ne tourne pas encore.}
+    mistakes:
+      - {run: docker-machine start consul, says: does not run yet}
 
   - name: start Consul
     text:
@@ -77,8 +98,11 @@ steps:
       expect:
         http: {url: 'http://${machine.consul.ip}:8500/v1/status/leader', contains: ':8300"'}
       missing: {en: Consul does not answer on port 8500 yet., fr: Consul ne répond pas encore sur le port 8500.}
+    mistakes:
+      - {run: docker $(docker-machine config consul) run --rm progrium/consul --help, says: does not answer on port 8500}
 
   - name: Consul has a leader
+    proof: true
     on: host
     run: curl -s http://$(docker-machine ip consul):8500/v1/status/leader
     until: 3m
@@ -114,6 +138,8 @@ steps:
       run: docker ps --format '{{.Names}}'
       expect: {stdout: {pattern: '^swarm-agent-master$'}}
       missing: {en: No manager runs on the machine `manager` yet., fr: Aucun manager ne tourne encore sur la machine `manager`.}
+    mistakes:
+      - {run: docker-machine create -d virtualbox --swarm --swarm-master manager, says: No manager runs}
 
   - name: create node1
     text:
@@ -140,6 +166,8 @@ steps:
       run: docker ps --format '{{.Names}}'
       expect: {stdout: {pattern: '^swarm-agent$'}}
       missing: {en: node1 has not registered with Consul yet., fr: node1 ne s'est pas encore inscrit dans Consul.}
+    mistakes:
+      - {run: docker-machine create -d virtualbox --swarm node1, says: has not registered}
 
   - name: create node2
     text:
@@ -160,8 +188,11 @@ steps:
       run: docker ps --format '{{.Names}}'
       expect: {stdout: {pattern: '^swarm-agent$'}}
       missing: {en: node2 has not registered with Consul yet., fr: node2 ne s'est pas encore inscrit dans Consul.}
+    mistakes:
+      - {run: docker-machine create -d virtualbox node1, says: has not registered}
 
   - name: docker-machine lists the members
+    proof: true
     on: host
     run: docker-machine ls
     expect:
@@ -202,6 +233,8 @@ steps:
       run: echo $DOCKER_HOST
       expect: {stdout: 'tcp://${machine.manager.ip}:4000'}
       missing: {en: Your shell does not talk to the cluster yet., fr: Votre shell ne s'adresse pas encore au cluster.}
+    mistakes:
+      - {run: eval $(docker-machine env manager), says: does not talk to the cluster}
 
   - name: the manager lists three nodes
     text:
@@ -252,6 +285,8 @@ steps:
       run: docker $(docker-machine config --swarm manager) ps -a
       expect: {stdout: {contains: hello-world}}
       missing: {en: No `hello-world` has run in the cluster yet., fr: Aucun `hello-world` n'a encore tourné dans le cluster.}
+    mistakes:
+      - {on: consul, run: docker run hello-world, says: has run in the cluster}
 
   - name: the list shows where it ran
     text:
@@ -294,6 +329,8 @@ steps:
       run: docker ps -a --format '{{.Names}}'
       expect: {stdout: {pattern: '^there$'}}
       missing: {en: There is no container `there` on node1 yet., fr: Il n'y a pas encore de conteneur `there` sur node1.}
+    mistakes:
+      - {run: "docker run --name there -e constraint:node==node2 busybox hostname", says: on node1, undo: docker rm there}
 
   # ---- A firewall
   - name: node2 closes the engine's port
@@ -344,11 +381,11 @@ steps:
     hint:
       en:
         - The manager still knows the names of the other two.
-        - 'Work in the tab of that node. `sudo iptables -S INPUT` lists the rules for what arrives.'
+        - 'Work in the shell of that node. `sudo iptables -S INPUT` lists the rules for what arrives.'
         - '`sudo iptables -D INPUT` deletes a rule. Behind it, repeat the words of the rule, or write its number.'
       fr:
         - Le manager connaît toujours le nom des deux autres.
-        - 'Travaillez dans l''onglet de ce nœud. `sudo iptables -S INPUT` liste les règles pour ce qui arrive.'
+        - 'Travaillez dans le shell de ce nœud. `sudo iptables -S INPUT` liste les règles pour ce qui arrive.'
         - '`sudo iptables -D INPUT` supprime une règle. Ajoutez-y les mots de la règle, ou son numéro.'
     on: host
     run: docker-machine ssh node2 sudo iptables -D INPUT -p tcp --dport 2376 -j DROP
@@ -357,6 +394,8 @@ steps:
       run: sudo iptables -S INPUT
       expect: {stdout: {lacks: '--dport 2376'}}
       missing: {en: A firewall still blocks port 2376., fr: Un pare-feu bloque toujours le port 2376.}
+    mistakes:
+      - {on: node1, run: sudo iptables -D INPUT -p tcp --dport 2376 -j DROP, says: still blocks}
 
   - name: the manager finds node2
     text:

@@ -6,6 +6,25 @@ name: faults
 description:
   en: Cut off, hang and kill the machines of a swarm, and see what still works.
   fr: Isoler, figer et tuer les machines d'un swarm, et voir ce qui fonctionne encore.
+lesson:
+  title: {en: "When things fail", fr: "Quand tout tombe en panne"}
+  order: 120
+  level: advanced
+  duration: 25m
+  goals:
+    en: |
+      * See what a swarm does when connections, programs and machines fail.
+      * Know what still works without a majority.
+    fr: |
+      * Voir ce que fait un swarm quand des connexions, des programmes et des machines tombent.
+      * Savoir ce qui fonctionne encore sans majorité.
+  summary:
+    en: |
+      * A majority of managers elects a leader within seconds. A minority can change nothing.
+      * Containers go on without their managers, but nobody replaces them.
+    fr: |
+      * Une majorité de managers élit un leader en quelques secondes. Une minorité ne peut rien changer.
+      * Les conteneurs continuent sans leurs managers, mais personne ne les remplace.
 
 standIns: true
 strict: true
@@ -20,6 +39,7 @@ steps:
     timeout: 10m
 
   - name: every machine answers
+    proof: true
     on: host
     run: &ask-all |
       for machine in ${machine.manager-1.ip} ${machine.manager-2.ip} ${machine.manager-3.ip} ${machine.worker-1.ip}; do
@@ -28,6 +48,7 @@ steps:
     until: 2m
 
   - name: manager-1 leads
+    proof: true
     on: manager-1
     run: docker node ls
     expect:
@@ -38,8 +59,8 @@ steps:
     text:
       en: |
         # The leader is cut off
-        Three managers share the state of this swarm, and `manager-1` leads them. Now its connections to all other machines break. In the
-        tab `host`:
+        Three managers share the state of this swarm, and `manager-1` leads them. Now its connections to all other machines break. Docker
+        has no command for that: `lab fault` belongs to this lab, and plays the broken cable.
 
         ```bash on=host
         lab fault cut manager-1 --for 10m
@@ -49,7 +70,7 @@ steps:
       fr: |
         # Le leader est isolé
         Trois managers partagent l'état de ce swarm, et `manager-1` les dirige. Ses connexions à toutes les autres machines sont maintenant
-        coupées. Dans l'onglet `host` :
+        coupées. Docker n'a pas de commande pour cela : `lab fault` appartient à ce lab, et joue le rôle du câble rompu.
 
         ```bash on=host
         lab fault cut manager-1 --for 10m
@@ -70,6 +91,8 @@ steps:
             - where: {MANAGER STATUS: Leader}
               cells: {HOSTNAME: '/manager-[23]/'}
       missing: {en: The other managers have not elected a new leader yet., fr: Les autres managers n'ont pas encore élu de nouveau leader.}
+    mistakes:
+      - {on: manager-1, run: lab fault cut manager-1, says: have not elected}
 
   - name: the former leader can change nothing
     text:
@@ -99,6 +122,7 @@ steps:
       stderr: {pattern: 'does not have a leader|deadline exceeded|lost quorum'}
 
   - name: it still answers some requests
+    proof: true
     on: host
     run: until curl --silent --fail --max-time 1 http://${machine.manager-1.ip}:8080/; do :; done
     timeout: 1m
@@ -136,6 +160,8 @@ steps:
             - where: {MANAGER STATUS: /Leader|Reachable/}
               count: 3
       missing: {en: Not all machines are ready yet., fr: Toutes les machines ne sont pas encore prêtes.}
+    mistakes:
+      - {on: manager-1, run: lab fault heal, says: Not all machines}
 
   # ---- A connection that works in one direction
   - name: nobody hears the worker
@@ -167,6 +193,8 @@ steps:
       run: docker node ls
       expect: {table: {has: [{where: {HOSTNAME: worker-1}, cells: {STATUS: Down}}]}}
       missing: {en: The managers still wait for worker-1., fr: Les managers attendent encore worker-1.}
+    mistakes:
+      - {on: manager-1, run: lab fault cut worker-1, says: still wait for worker-1}
 
   - name: heal the worker
     fault: {heal: worker-1}
@@ -182,7 +210,7 @@ steps:
     text:
       en: |
         # A program crashes
-        `swarmd` connects `worker-1` to the swarm. Kill it:
+        In these machines, the program `swarmd` connects `worker-1` to the swarm. With Docker alone, `dockerd` does that. Kill it:
 
         ```bash on=host
         lab fault kill worker-1 --process swarmd
@@ -191,7 +219,7 @@ steps:
         systemd starts it again after a second. The containers do not notice.
       fr: |
         # Un programme s'arrête
-        `swarmd` relie `worker-1` au swarm. Tuez-le :
+        Dans ces machines, le programme `swarmd` relie `worker-1` au swarm. Avec Docker seul, c'est `dockerd` qui s'en charge. Tuez-le :
 
         ```bash on=host
         lab fault kill worker-1 --process swarmd
@@ -205,6 +233,8 @@ steps:
       run: systemctl show --property NRestarts --value swarmd
       expect: {stdout: {pattern: '^[1-9]'}}
       missing: {en: swarmd has not crashed yet., fr: swarmd ne s'est pas encore arrêté.}
+    mistakes:
+      - {on: worker-1, run: pkill swarmd, says: has not crashed}
 
   - name: let swarmd hang on the worker
     text:
@@ -229,8 +259,11 @@ steps:
     fault: {pause: worker-1, process: swarmd}
     until: 1m
     check: *worker-down
+    mistakes:
+      - {on: manager-1, run: lab fault pause worker-1, says: still wait for worker-1}
 
   - name: the worker still answers requests
+    proof: true
     on: host
     run: until curl --silent --fail --max-time 1 http://${machine.worker-1.ip}:8080/; do :; done
     timeout: 1m
@@ -259,7 +292,7 @@ steps:
         still answer, but as the swarm cannot take the lost ones out of the balance, about half of the requests fail.
       fr: |
         # Sans majorité
-        Trois managers survivent à la perte de l'un d'eux. Et si deux perdent leur courant ?
+        Trois managers survivent à la perte de l'un d'eux. Et si deux sont privés de courant ?
 
         ```bash on=host
         lab fault kill manager-2 manager-3
@@ -274,8 +307,11 @@ steps:
       run: docker node ls
       expect: {exit: nonzero}
       missing: {en: There is still a majority., fr: Il y a encore une majorité.}
+    mistakes:
+      - {on: manager-1, run: lab fault kill manager-2, says: still a majority}
 
   - name: the remaining machines still answer some requests
+    proof: true
     on: host
     run: |
       for machine in ${machine.manager-1.ip} ${machine.worker-1.ip}; do
@@ -298,12 +334,15 @@ steps:
         lab fault start manager-2 manager-3
         ```
 
-        Dès que deux managers se joignent, ils élisent un leader, et le swarm est comme avant.
+        Dès que deux managers peuvent communiquer, ils élisent un leader, et le swarm est comme avant.
     fault: {start: [manager-2, manager-3]}
     until: 3m
     check: *all-well
+    mistakes:
+      - {on: manager-1, run: docker start manager-2, says: "`manager-2` is off"}
 
   - name: every machine answers again
+    proof: true
     on: host
     run: *ask-all
     until: 2m

@@ -6,6 +6,29 @@ name: roles-and-services
 description:
   en: Roles, services and tasks, an overlay network, and a failing worker.
   fr: Rôles, services et tâches, un réseau overlay et un worker qui tombe en panne.
+lesson:
+  title: {en: "Roles and services", fr: "Rôles et services"}
+  order: 30
+  level: beginner
+  duration: 25m
+  goals:
+    en: |
+      * Change the roles of nodes.
+      * Run replicated and global services in a network, and find them by name.
+      * See what a failing worker does to them.
+    fr: |
+      * Changer le rôle des nœuds.
+      * Lancer des services répliqués et globaux dans un réseau, et les trouver par leur nom.
+      * Voir ce que leur fait la panne d'un worker.
+  summary:
+    en: |
+      * A **replicated** service has a number of tasks, a **global** one a task on each node.
+      * In an overlay network, the name of a service leads to its tasks.
+      * The swarm replaces lost tasks, but does not move healthy ones.
+    fr: |
+      * Un service **répliqué** a un nombre de tâches, un service **global** une tâche sur chaque nœud.
+      * Dans un réseau overlay, le nom d'un service mène à ses tâches.
+      * Le swarm remplace les tâches perdues, mais ne déplace pas celles qui vont bien.
 
 standIns: true
 strict: true
@@ -30,7 +53,7 @@ steps:
 
         ${run}
 
-        Type this command into the shell below, or press `r`.
+        Type this command into the shell that it names.
       fr: |
         # Trois machines, un swarm
         `manager`, `worker1` et `worker2` ont Docker, et rien d'autre en commun. Dans un **swarm**, elles font tourner des conteneurs
@@ -38,18 +61,21 @@ steps:
 
         ${run}
 
-        Tapez cette commande dans le shell ci-dessous, ou appuyez sur `r`.
+        Tapez cette commande dans le shell indiqué.
     on: manager
     run: docker swarm init --advertise-addr=${machine.manager.ip}
     expect:
       stdout:
         contains: is now a manager.
     check:
-      on: manager
-      run: docker swarm join-token worker
-      capture:
-        token: '(SWMTKN-1-\S+)'
-      missing: {en: There is no swarm yet., fr: Il n'y a pas encore de swarm.}
+      - {node: manager, role: manager}
+      - on: manager
+        run: docker swarm join-token worker
+        capture:
+          token: '(SWMTKN-1-\S+)'
+        missing: {en: There is no swarm yet., fr: Il n'y a pas encore de swarm.}
+    mistakes:
+      - {on: worker1, run: docker swarm init, says: "was created on `worker1`", undo: docker swarm leave --force}
 
   - name: worker1 joins
     text:
@@ -67,11 +93,9 @@ steps:
     run: docker swarm join --token ${token} ${machine.manager.ip}:2377
     expect:
       stdout: This node joined a swarm as a worker.
-    check:
-      on: worker1
-      run: docker info --format '{{.Swarm.LocalNodeState}}'
-      expect: {stdout: active}
-      missing: {en: worker1 is not part of the swarm yet., fr: worker1 ne fait pas encore partie du swarm.}
+    check: {node: worker1, role: worker}
+    mistakes:
+      - {run: "docker swarm join ${machine.manager.ip}:2377", says: not part of the swarm}
 
   - name: worker2 joins
     text:
@@ -92,13 +116,12 @@ steps:
     run: docker swarm join --token ${token} ${machine.manager.ip}:2377
     expect:
       stdout: This node joined a swarm as a worker.
-    check:
-      on: worker2
-      run: docker info --format '{{.Swarm.LocalNodeState}}'
-      expect: {stdout: active}
-      missing: {en: worker2 is not part of the swarm yet., fr: worker2 ne fait pas encore partie du swarm.}
+    check: {node: worker2, role: worker}
+    mistakes:
+      - {run: docker swarm init, says: has a swarm of its own, undo: docker swarm leave --force}
 
   - name: the manager prints the join command for workers
+    proof: true
     on: manager
     run: docker swarm join-token worker
     expect:
@@ -106,6 +129,7 @@ steps:
         contains: 'docker swarm join --token ${token} ${machine.manager.ip}:2377'
 
   - name: the manager prints the join command for managers
+    proof: true
     on: manager
     run: docker swarm join-token manager
     expect:
@@ -130,17 +154,12 @@ steps:
     run: docker node promote worker1
     expect:
       stdout: Node worker1 promoted to a manager in the swarm.
-    check:
-      on: manager
-      run: docker node ls
-      expect:
-        table:
-          has:
-            - where: {HOSTNAME: worker1}
-              cells: {STATUS: Ready, MANAGER STATUS: Reachable}
-      missing: {en: worker1 is not a manager yet., fr: worker1 n'est pas encore manager.}
+    check: {node: worker1, role: manager}
+    mistakes:
+      - {on: worker1, run: docker node promote worker1, says: "is a worker, not a manager"}
 
   - name: the promoted worker is reachable as a manager
+    proof: true
     on: manager
     run: docker node ls
     until: 3m
@@ -163,17 +182,12 @@ steps:
     run: docker node demote worker1
     expect:
       stdout: Manager worker1 demoted in the swarm.
-    check:
-      on: manager
-      run: docker node ls
-      expect:
-        table:
-          has:
-            - where: {HOSTNAME: worker1}
-              cells: {STATUS: Ready, MANAGER STATUS: ''}
-      missing: {en: worker1 is still a manager., fr: worker1 est toujours manager.}
+    check: {node: worker1, role: worker}
+    mistakes:
+      - {run: docker node demote worker2, says: "is a manager, not a worker"}
 
   - name: it is a worker again
+    proof: true
     on: manager
     run: docker node ls
     until: 3m
@@ -204,17 +218,12 @@ steps:
     run: docker node update --availability drain manager
     expect:
       stdout: manager
-    check:
-      on: manager
-      run: docker node ls
-      expect:
-        table:
-          has:
-            - where: {HOSTNAME: manager}
-              cells: {AVAILABILITY: Drain}
-      missing: {en: '`manager` still accepts containers.', fr: '`manager` accepte toujours des conteneurs.'}
+    check: {node: manager, availability: drain}
+    mistakes:
+      - {run: docker node update --availability pause manager, says: "is `pause`, not `drain`"}
 
   - name: the manager is drained
+    proof: true
     on: manager
     run: docker node ls
     expect:
@@ -250,9 +259,14 @@ steps:
           has:
             - where: {NAME: backend}
               cells: {DRIVER: overlay}
-      missing: {en: There is no overlay network `backend` yet., fr: Il n'y a pas encore de réseau overlay `backend`.}
+      missing:
+        en: There is no overlay network `backend` yet. Without `--driver overlay`, a network stays on one machine.
+        fr: Il n'y a pas encore de réseau overlay `backend`. Sans `--driver overlay`, un réseau reste sur une seule machine.
+    mistakes:
+      - {run: docker network create backend, says: stays on one machine, undo: docker network rm backend}
 
   - name: the network spans the swarm
+    proof: true
     on: manager
     run: docker network ls
     expect:
@@ -286,21 +300,9 @@ steps:
     timeout: 10m
     expect:
       stdout: {pattern: '^[a-z0-9]{25}$'}
-    check:
-      - on: manager
-        run: docker service ls
-        expect:
-          table:
-            has:
-              - where: {NAME: web}
-                cells: {REPLICAS: 4/4, PORTS: '/->8080/tcp$/'}
-        missing:
-          en: There is no service `web` with a published port and four running replicas yet.
-          fr: Il n'y a pas encore de service `web` avec un port publié et quatre répliques en marche.
-      - on: manager
-        run: docker service inspect --format '{{len .Spec.TaskTemplate.Networks}}' web
-        expect: {stdout: '1'}
-        missing: {en: '`web` is not in the network `backend`.', fr: '`web` n''est pas dans le réseau `backend`.'}
+    check: {service: web, replicas: 4, ports: "8080", networks: backend}
+    mistakes:
+      - {run: "docker service create --detach --name web --publish 8080 xataz/nginx:mainline", says: not in the network `backend`, undo: docker service rm web}
 
   - name: create a global service
     text:
@@ -328,21 +330,12 @@ steps:
     timeout: 10m
     expect:
       stdout: {pattern: '^[a-z0-9]{25}$'}
-    check:
-      - on: manager
-        run: docker service ls
-        expect:
-          table:
-            has:
-              - where: {NAME: agent}
-                cells: {MODE: global, REPLICAS: 2/2}
-        missing: {en: No global service `agent` runs yet., fr: Aucun service global `agent` ne tourne encore.}
-      - on: manager
-        run: docker service inspect --format '{{len .Spec.TaskTemplate.Networks}}' agent
-        expect: {stdout: '1'}
-        missing: {en: '`agent` is not in the network `backend`.', fr: '`agent` n''est pas dans le réseau `backend`.'}
+    check: {service: agent, mode: global, networks: backend}
+    mistakes:
+      - {run: docker service create --detach --name agent --replicas 0 busybox sleep 1000000, says: "is `replicated`, not `global`", undo: docker service rm agent}
 
   - name: the services have the expected number of tasks
+    proof: true
     on: manager
     run: docker service ls
     until: 5m
@@ -387,17 +380,22 @@ steps:
   - name: the port is between 30000 and 32767
     on: manager
     run: "docker service inspect --format '{{(index .Endpoint.Ports 0).PublishedPort}}' web"
-    expect:
-      stdout: {pattern: '^(30|31)[0-9]{3}$|^32[0-6][0-9]{2}$|^327[0-5][0-9]$|^3276[0-7]$'}
     capture:
       port: {whole: true}
 
+  - name: the swarm has chosen it
+    proof: true
+    on: manager
+    run: test ${port} -ge 30000 -a ${port} -le 32767
+
   - name: the manager answers although it has no task
+    proof: true
     until: 3m
     expect:
       http: {url: 'http://${machine.manager.ip}:${port}/', pattern: '<h1>Nginx .* on [0-9a-f]{12}</h1>'}
 
   - name: a worker answers
+    proof: true
     until: 1m
     expect:
       http: {url: 'http://${machine.worker1.ip}:${port}/', pattern: '<h1>Nginx .* on [0-9a-f]{12}</h1>'}
@@ -452,6 +450,7 @@ steps:
         lines: {exactly: 1, matching: '^Address.*[: \t]10\.[0-9.]+$'}
 
   - name: task names resolve to the addresses of the tasks
+    proof: true
     on: worker1
     run: docker exec $(docker ps --quiet --filter name=agent) nslookup tasks.web
     until: 2m
@@ -460,6 +459,7 @@ steps:
       distinct: {pattern: '^Address.*[: \t](10\.[0-9.]+)$', exactly: 4}
 
   - name: requests to the name reach the service
+    proof: true
     on: worker1
     run: docker exec $(docker ps --quiet --filter name=agent) wget -q -O - http://web:8080/
     until: 2m
@@ -471,33 +471,26 @@ steps:
     text:
       en: |
         # A machine fails
-        `worker2` runs half of `web`. What happens if it loses its power, right now? Find out, in the tab `host`:
+        `worker2` runs half of `web`. What happens if it loses its power, right now? Find out, from your own computer:
 
         ```bash on=host
         docker-machine kill worker2
         ```
       fr: |
         # Une machine tombe
-        `worker2` fait tourner la moitié de `web`. Que se passe-t-il si on lui coupe le courant, là, maintenant ? Essayez, dans l'onglet
-        `host` :
+        `worker2` fait tourner la moitié de `web`. Que se passe-t-il si on lui coupe le courant, là, maintenant ? Essayez, depuis votre
+        propre ordinateur :
 
         ```bash on=host
         docker-machine kill worker2
         ```
     fault: {kill: worker2}
-    check:
-      on: manager
-      run: docker node ls
-      expect:
-        table:
-          has:
-            - where: {HOSTNAME: worker2}
-              cells: {STATUS: Down}
-      missing:
-        en: For the swarm, worker2 is still alive. It takes a few seconds to notice a failure.
-        fr: Pour le swarm, worker2 est encore en vie. Il lui faut quelques secondes pour remarquer une panne.
+    check: {node: worker2, state: down}
+    mistakes:
+      - {on: worker2, run: docker kill worker2, says: is still alive}
 
   - name: the manager reports worker2 as down
+    proof: true
     on: manager
     run: docker node ls
     until: 3m
@@ -535,6 +528,7 @@ steps:
             count: 0
 
   - name: the service still answers
+    proof: true
     until: 3m
     expect:
       http: {url: 'http://${machine.worker1.ip}:${port}/', pattern: '<h1>Nginx .* on [0-9a-f]{12}</h1>'}
@@ -548,20 +542,15 @@ steps:
         # Le courant revient
         Rallumez `worker2`. Retrouvera-t-il ses conteneurs ?
     hint:
-      en: ['In the tab `host`, as before.', '`docker-machine --help` lists what you can do with machines.']
-      fr: ["Dans l'onglet `host`, comme avant.", "`docker-machine --help` montre ce que l'on peut faire des machines."]
+      en: ['On your own computer, as before.', '`docker-machine --help` lists what you can do with machines.']
+      fr: ["Sur votre propre ordinateur, comme avant.", "`docker-machine --help` montre ce que l'on peut faire des machines."]
     fault: {start: worker2}
-    check:
-      on: manager
-      run: docker node ls
-      expect:
-        table:
-          has:
-            - where: {HOSTNAME: worker2}
-              cells: {STATUS: Ready}
-      missing: {en: worker2 has not returned to the swarm yet., fr: worker2 n'est pas encore revenu dans le swarm.}
+    check: {node: worker2}
+    mistakes:
+      - {on: manager, run: docker node update --availability active worker2, says: "`worker2` is off"}
 
   - name: worker2 is ready again
+    proof: true
     on: manager
     run: docker node ls
     until: 5m
@@ -572,6 +561,7 @@ steps:
             cells: {STATUS: Ready}
 
   - name: worker2 runs a task of the global service again
+    proof: true
     on: manager
     run: docker service ls
     until: 5m

@@ -6,6 +6,25 @@ name: swarm-mode
 description:
   en: docker info before and after docker swarm init, a stack and a secret.
   fr: docker info avant et après docker swarm init, une stack et un secret.
+lesson:
+  title: {en: "Inside swarm mode", fr: "Au cœur du mode swarm"}
+  order: 20
+  level: beginner
+  duration: 20m
+  goals:
+    en: |
+      * See what `docker swarm init` changes in an engine.
+      * Hand a secret to one service of a stack.
+    fr: |
+      * Voir ce que `docker swarm init` change dans un moteur.
+      * Confier un secret à un seul service d'une stack.
+  summary:
+    en: |
+      * A swarm is also an authority: each node has a certificate with its role.
+      * A **secret** is a file in the containers that ask for it, and nowhere else.
+    fr: |
+      * Un swarm est aussi une autorité : chaque nœud a un certificat qui porte son rôle.
+      * Un **secret** est un fichier dans les conteneurs qui le demandent, et nulle part ailleurs.
 
 standIns: true
 strict: true
@@ -23,7 +42,7 @@ steps:
 
         ${run}
 
-        Type this command into the shell below, or press `r`. Then scroll up to the line `Swarm`.
+        Type this command into the shell that it names. Then scroll up to the line `Swarm`.
       fr: |
         # Endormi
         Tout moteur Docker sait gérer un **swarm**, un groupe de machines qui font tourner des conteneurs ensemble. Mais il ne le fait pas
@@ -31,7 +50,7 @@ steps:
 
         ${run}
 
-        Tapez cette commande dans le shell ci-dessous, ou appuyez sur `r`. Remontez ensuite jusqu'à la ligne `Swarm`.
+        Tapez cette commande dans le shell indiqué. Remontez ensuite jusqu'à la ligne `Swarm`.
     on: manager
     run: docker info
     expect:
@@ -82,6 +101,8 @@ steps:
       capture:
         node: '^([a-z0-9]{25})$'
       missing: {en: This machine is not part of a swarm yet., fr: Cette machine ne fait encore partie d'aucun swarm.}
+    mistakes:
+      - {run: docker swarm join, says: not part of a swarm}
 
   - name: docker info describes the swarm
     text:
@@ -124,6 +145,7 @@ steps:
           - '^   ${machine.manager.ip}:2377$'
 
   - name: the only node is the leader
+    proof: true
     on: manager
     run: docker node ls
     expect:
@@ -186,26 +208,22 @@ steps:
 
   # ---- docker secret
   - name: create a secret
+    files: {password.txt: open sesame}
     text:
       en: |
         # Tell it a secret
-        Passwords do not belong in images or commands. A swarm keeps them as **secrets**. This one is called `password`; the `-` stands for
-        what comes through the pipe:
+        Passwords do not belong in images or commands. A swarm keeps them as **secrets**. This one is called `password`, and comes from a
+        file:
 
-        ```bash
-        echo open sesame | docker secret create password -
-        ```
+        ${run}
       fr: |
         # Confiez-lui un secret
         Les mots de passe n'ont leur place ni dans les images ni dans les commandes. Un swarm les garde comme **secrets**. Celui-ci
-        s'appelle `password` ; le `-` désigne ce qui arrive par le tube :
+        s'appelle `password`, et vient d'un fichier :
 
-        ```bash
-        echo open sesame | docker secret create password -
-        ```
+        ${run}
     on: manager
-    input: open sesame
-    run: docker secret create password -
+    run: docker secret create password password.txt
     expect:
       stdout: {pattern: '^[a-z0-9]{25}$'}
     check:
@@ -216,8 +234,11 @@ steps:
           has:
             - where: {NAME: password}
       missing: {en: The swarm knows no secret `password` yet., fr: Le swarm ne connaît pas encore de secret `password`.}
+    mistakes:
+      - {run: docker secret create password.txt password, says: no secret `password`}
 
   - name: the secret is listed
+    proof: true
     on: manager
     run: docker secret ls
     expect:
@@ -289,21 +310,12 @@ steps:
     expect:
       stdout:
         contains: [Creating network demo_default, Creating service demo_web, Creating service demo_reader]
-    check:
-      on: manager
-      run: docker service ls
-      expect:
-        table:
-          has:
-            - where: {NAME: demo_web}
-              cells: {REPLICAS: 2/2}
-            - where: {NAME: demo_reader}
-              cells: {REPLICAS: 1/1}
-      missing:
-        en: The services `demo_web` and `demo_reader` do not run yet.
-        fr: Les services `demo_web` et `demo_reader` ne tournent pas encore.
+    check: [{service: demo_web, replicas: 2}, {service: demo_reader}]
+    mistakes:
+      - {run: docker stack deploy --compose-file stack.yml dmeo, says: but one called `dmeo_web`, undo: docker stack rm dmeo}
 
   - name: the stack is listed
+    proof: true
     on: manager
     run: docker stack ls
     expect:
@@ -314,6 +326,7 @@ steps:
             cells: {SERVICES: '2'}
 
   - name: the services of the stack run
+    proof: true
     on: manager
     run: docker stack services demo
     until: 5m
@@ -327,6 +340,7 @@ steps:
             cells: {REPLICAS: 1/1}
 
   - name: the web service answers
+    proof: true
     until: 2m
     expect:
       http: {url: 'http://${machine.manager.ip}:8000/', pattern: '<h1>Nginx .* on [0-9a-f]{12}</h1>'}
@@ -354,6 +368,7 @@ steps:
       stdout: open sesame
 
   - name: other containers have no access to the secret
+    proof: true
     on: manager
     run: docker exec $(docker ps --quiet --filter name=demo_web.1) sh -c 'ls /run/secrets' || echo none
     expect:
@@ -397,13 +412,12 @@ steps:
     expect:
       stdout:
         contains: [Removing service demo_web, Removing service demo_reader]
-    check:
-      on: manager
-      run: docker stack ls
-      expect: {table: {rows: 0}}
-      missing: {en: The stack is still there., fr: La stack est toujours là.}
+    check: [{service: demo_web, exists: false}, {service: demo_reader, exists: false}]
+    mistakes:
+      - {run: docker service rm demo, says: "`demo_web` is still there"}
 
   - name: the stack is gone
+    proof: true
     on: manager
     run: docker stack ls
     until: 2m
@@ -428,8 +442,10 @@ steps:
     check:
       on: manager
       run: docker secret ls
-      expect: {table: {rows: 0}}
+      expect: {table: {has: [{where: {NAME: password}, count: 0}]}}
       missing: {en: The swarm still keeps the secret., fr: Le swarm garde toujours le secret.}
+    mistakes:
+      - {run: rm password.txt, says: still keeps the secret}
 
   - name: the last manager only leaves with --force
     text:
@@ -471,8 +487,11 @@ steps:
       run: docker info --format '{{.Swarm.LocalNodeState}}'
       expect: {stdout: inactive}
       missing: {en: This machine is still part of the swarm., fr: Cette machine fait toujours partie du swarm.}
+    mistakes:
+      - {run: docker swarm leave, says: still part of the swarm}
 
   - name: swarm mode is inactive again
+    proof: true
     on: manager
     run: docker info
     until: 30s

@@ -1,11 +1,34 @@
 # yaml-language-server: $schema=lab.schema.json
 #
 # Forms a swarm of three machines by hand: init, join, promote. Then creates, scales and removes a service, and creates it again with
-# five replicas behind port 80. Every node distributes requests over all of them.
+# five replicas behind port 80. Every node distributes requests over all of them. With three managers, one loses its power.
 name: tutorial-3-nodes
 description:
   en: Form a swarm of three machines and run a web service with five replicas.
   fr: Former un swarm de trois machines et y lancer un service web en cinq exemplaires.
+lesson:
+  title: {en: "Your first swarm", fr: "Votre premier swarm"}
+  order: 10
+  level: beginner
+  duration: 25m
+  goals:
+    en: |
+      * Join three machines to a swarm.
+      * Run a web service on all of them, and see it survive a power failure.
+    fr: |
+      * Réunir trois machines en un swarm.
+      * Y lancer un service web, et le voir survivre à une panne de courant.
+  summary:
+    en: |
+      * `docker swarm init` and `docker swarm join` form a swarm. Managers decide, workers run.
+      * A **service** says what should run. The swarm keeps it so.
+      * A published port is open on every node.
+      * Managers need a majority: have one, three or five.
+    fr: |
+      * `docker swarm init` et `docker swarm join` forment un swarm. Les managers décident, les workers exécutent.
+      * Un **service** dit ce qui doit tourner. Le swarm y veille.
+      * Un port publié est ouvert sur chaque nœud.
+      * Les managers ont besoin d'une majorité : ayez-en un, trois ou cinq.
 
 standIns: true
 strict: true
@@ -31,7 +54,7 @@ steps:
 
         ${run}
 
-        Type this command into the shell below, or press `r`.
+        Type this command into the shell that it names.
       fr: |
         # Le premier manager
         Vous avez trois machines avec Docker : `master`, `node1` et `node2`. Rien ne les relie encore. Un **swarm** est un groupe de
@@ -39,7 +62,7 @@ steps:
 
         ${run}
 
-        Tapez cette commande dans le shell ci-dessous, ou appuyez sur `r`.
+        Tapez cette commande dans le shell indiqué.
     on: master
     run: docker swarm init --advertise-addr ${machine.master.ip}
     expect:
@@ -49,11 +72,14 @@ steps:
           - 'docker swarm join --token SWMTKN-1-[a-z0-9]{50}-[a-z0-9]{25} ${machine.master.ip}:2377'
         contains: To add a manager to this swarm, run 'docker swarm join-token manager' and follow the instructions.
     check:
-      on: master
-      run: docker swarm join-token worker
-      capture:
-        workerToken: '(SWMTKN-1-\S+)'
-      missing: {en: master is not a manager yet., fr: master n'est pas encore manager.}
+      - {node: master, role: manager}
+      - on: master
+        run: docker swarm join-token worker
+        capture:
+          workerToken: '(SWMTKN-1-\S+)'
+        missing: {en: master is not a manager yet., fr: master n'est pas encore manager.}
+    mistakes:
+      - {on: node1, run: docker swarm init, says: "was created on `node1`", undo: docker swarm leave --force}
 
   - name: node1 joins as a worker
     text:
@@ -76,20 +102,18 @@ steps:
           ${machine.master.ip}:2377
     expect:
       stdout: This node joined a swarm as a worker.
-    check:
-      on: node1
-      run: docker info --format '{{.Swarm.LocalNodeState}}'
-      expect: {stdout: active}
-      missing: {en: node1 is not part of the swarm yet., fr: node1 ne fait pas encore partie du swarm.}
+    check: {node: node1, role: worker}
+    mistakes:
+      - {run: docker swarm init, says: has a swarm of its own, undo: docker swarm leave --force}
 
   - name: node2 joins as a worker
     text:
       en: |
         # And another one
-        Let `node2` join in the same way. Its shell is in the tab `node2` at the bottom.
+        Let `node2` join in the same way. The command has to run in its own shell.
       fr: |
         # Et encore un
-        Faites de même avec `node2`. Son shell est dans l'onglet `node2`, tout en bas.
+        Faites de même avec `node2`. La commande doit être lancée dans son propre shell.
     hint:
       en:
         - The command is the same as on `node1`.
@@ -104,11 +128,9 @@ steps:
           ${machine.master.ip}:2377
     expect:
       stdout: This node joined a swarm as a worker.
-    check:
-      on: node2
-      run: docker info --format '{{.Swarm.LocalNodeState}}'
-      expect: {stdout: active}
-      missing: {en: node2 is not part of the swarm yet., fr: node2 ne fait pas encore partie du swarm.}
+    check: {node: node2, role: worker}
+    mistakes:
+      - {on: node1, run: "docker swarm join --token ${workerToken} ${machine.master.ip}:2377", says: "`node2` is not part of the swarm"}
 
   - name: master lists three nodes and leads
     text:
@@ -156,17 +178,12 @@ steps:
     run: docker node promote node2
     expect:
       stdout: Node node2 promoted to a manager in the swarm.
-    check:
-      on: master
-      run: docker node ls
-      expect:
-        table:
-          has:
-            - where: {HOSTNAME: node2}
-              cells: {STATUS: Ready, MANAGER STATUS: Reachable}
-      missing: {en: node2 is not a manager yet., fr: node2 n'est pas encore manager.}
+    check: {node: node2, role: manager}
+    mistakes:
+      - {on: node2, run: docker node promote node2, says: "is a worker, not a manager"}
 
   - name: node2 is reachable as a manager
+    proof: true
     on: master
     run: docker node ls
     until: 3m
@@ -228,17 +245,12 @@ steps:
     expect:
       stdout:
         pattern: '^[a-z0-9]{25}$'
-    check:
-      on: master
-      run: docker service ls
-      expect:
-        table:
-          has:
-            - where: {NAME: web}
-              cells: {REPLICAS: 1/1}
-      missing: {en: No service `web` runs yet., fr: Aucun service `web` ne tourne encore.}
+    check: {service: web, replicas: 1, image: "xataz/nginx:mainline", ports: "80:8080"}
+    mistakes:
+      - {run: "docker service create --detach --name wbe xataz/nginx:mainline", says: but one called `wbe`, undo: docker service rm wbe}
 
   - name: the service runs
+    proof: true
     on: master
     run: docker service ls
     until: 3m
@@ -286,17 +298,12 @@ steps:
     expect:
       stdout:
         contains: web scaled to 5
-    check:
-      on: master
-      run: docker service ls
-      expect:
-        table:
-          has:
-            - where: {NAME: web}
-              cells: {REPLICAS: 5/5}
-      missing: {en: '`web` does not have five running replicas yet.', fr: '`web` n''a pas encore cinq répliques en marche.'}
+    check: {service: web, replicas: 5}
+    mistakes:
+      - {run: docker service scale web 5, says: "is 1, not 5"}
 
   - name: all five replicas run
+    proof: true
     on: master
     run: docker service ls
     until: 5m
@@ -312,12 +319,12 @@ steps:
         # Spread over the nodes
         ${run}
 
-        Each node has its part of the five. If one node failed, the others would take over its containers.
+        Each node has its part of the five: the swarm puts a new container where the service has the fewest.
       fr: |
         # Répartis sur les nœuds
         ${run}
 
-        Chaque nœud a sa part des cinq. Si un nœud tombait, les autres reprendraient ses conteneurs.
+        Chaque nœud a sa part des cinq : le swarm place un nouveau conteneur là où le service en a le moins.
     on: master
     run: docker service ps web
     until: 1m
@@ -344,13 +351,12 @@ steps:
     run: docker service rm web
     expect:
       stdout: web
-    check:
-      on: master
-      run: docker service ls
-      expect: {table: {rows: 0}}
-      missing: {en: The service is still there., fr: Le service est toujours là.}
+    check: {service: web, exists: false}
+    mistakes:
+      - {run: docker rm web, says: is still there}
 
   - name: no service is left
+    proof: true
     on: master
     run: docker service ls
     expect:
@@ -377,19 +383,12 @@ steps:
     expect:
       stdout:
         pattern: '^[a-z0-9]{25}$'
-    check:
-      on: master
-      run: docker service ls
-      expect:
-        table:
-          has:
-            - where: {NAME: web}
-              cells: {REPLICAS: 5/5, PORTS: '*:80->8080/tcp'}
-      missing:
-        en: There is no service `web` with five running replicas behind port 80 yet.
-        fr: Il n'y a pas encore de service `web` avec cinq répliques en marche derrière le port 80.
+    check: {service: web, replicas: 5, image: "xataz/nginx:mainline", ports: "80:8080"}
+    mistakes:
+      - {run: "docker service create --detach --name web -p 8080:80 xataz/nginx:mainline", says: "It publishes `8080:80`", undo: docker service rm web}
 
   - name: all five replicas run again
+    proof: true
     on: master
     run: docker service ls
     until: 5m
@@ -400,6 +399,7 @@ steps:
             cells: {REPLICAS: 5/5, PORTS: '*:80->8080/tcp'}
 
   - name: the service has five tasks
+    proof: true
     on: master
     run: docker service ps web
     until: 1m
@@ -414,14 +414,14 @@ steps:
     text:
       en: |
         # Who answers?
-        Each container writes its name into its page. Ask `master` ten times from your own computer, in the tab `host`:
+        Each container writes its name into its page. Ask `master` ten times from your own computer:
 
         ${run}
 
         All five take turns, also those on other nodes: the swarm passes each request on to the next container.
       fr: |
         # Qui répond ?
-        Chaque conteneur écrit son nom dans sa page. Interrogez `master` dix fois depuis votre propre ordinateur, dans l'onglet `host` :
+        Chaque conteneur écrit son nom dans sa page. Interrogez `master` dix fois depuis votre propre ordinateur :
 
         ${run}
 
@@ -446,7 +446,7 @@ steps:
         This is the **routing mesh**: a published port is open on every node.
       fr: |
         # Toutes les portes mènent à l'intérieur
-        La même chose avec `node1`. Peu importe le nœud interrogé, et même s'il fait tourner un des conteneurs :
+        La même chose avec `node1`. Peu importe le nœud interrogé, qu'il fasse tourner un des conteneurs ou non :
 
         ${run}
 
@@ -459,3 +459,63 @@ steps:
       stdout:
         lines: {exactly: 10, each: '<h1>Nginx .* on [0-9a-f]{12}</h1>'}
       distinct: {pattern: 'on ([0-9a-f]{12})', exactly: 5, rotating: true}
+
+  # ---- A failure
+  - name: what two managers survive
+    text:
+      en: |
+        # A question
+        `master` and `node2` are managers. Every decision needs *more than half* of them. What if `node2` lost its power now?
+      fr: |
+        # Une question
+        `master` et `node2` sont managers. Chaque décision exige *plus de la moitié* d'entre eux. Et si `node2` perdait le courant ?
+    answers:
+      - text: {en: "`master` would replace its containers.", fr: "`master` remplacerait ses conteneurs."}
+        why: {en: "No. One of two is not more than half.", fr: "Non. Un sur deux, ce n'est pas plus de la moitié."}
+      - text: {en: Nothing could be changed or replaced., fr: Plus rien ne pourrait être modifié ni remplacé.}
+        right: true
+        why: {en: "Yes. Two managers are worse than one, because either can stop the swarm.", fr: "Oui. Deux managers valent moins qu'un, car chacun peut bloquer le swarm."}
+
+  - name: promote node1
+    text:
+      en: |
+        # A third manager
+        Of three managers, any two are a majority. Make it three.
+      fr: |
+        # Un troisième manager
+        Sur trois managers, deux suffisent à former une majorité. Passez à trois.
+    hint: {en: As with `node2`., fr: Comme pour `node2`.}
+    on: master
+    run: docker node promote node1
+    check: [{node: node1, role: manager}, {node: node2, role: manager}]
+    mistakes:
+      - {on: node1, run: docker node promote node1, says: "`node1` is a worker"}
+
+  - name: cut the power of node2
+    text:
+      en: |
+        # Lights out
+        Now the swarm can take it. Cut the power of `node2`, and watch `docker service ps web` on `master`:
+
+        ```bash on=host
+        docker-machine kill node2
+        ```
+      fr: |
+        # Coupure de courant
+        Maintenant, le swarm peut tenir le coup. Coupez le courant de `node2`, et observez `docker service ps web` sur `master` :
+
+        ```bash on=host
+        docker-machine kill node2
+        ```
+    fault: {kill: node2}
+    check:
+      - {node: node2, state: down}
+      - on: master
+        run: docker service ps --filter desired-state=running web
+        expect: {table: {has: [{where: {NODE: /^(master|node1)$/, CURRENT STATE: /^Running /}, count: 5}]}}
+        missing: {en: The other nodes do not run five containers of `web` yet., fr: Les autres nœuds ne font pas encore tourner cinq conteneurs de `web`.}
+    mistakes:
+      - {on: node2, run: exit, says: is still alive}
+    afterwards:
+      en: The other two nodes have taken over its containers. Nobody had to do anything.
+      fr: Les deux autres nœuds ont repris ses conteneurs. Personne n'a eu à intervenir.

@@ -6,6 +6,25 @@ name: tutorial-4-nodes
 description:
   en: Create four machines with docker-machine and form a swarm with the docker client on the host.
   fr: Créer quatre machines avec docker-machine et en faire un swarm depuis son propre ordinateur.
+lesson:
+  title: {en: "A swarm with docker-machine", fr: "Un swarm avec docker-machine"}
+  order: 150
+  level: beginner
+  duration: 25m
+  goals:
+    en: |
+      * Create machines, and drive their engines from your own computer.
+      * Replace a token.
+    fr: |
+      * Créer des machines, et piloter leurs moteurs depuis votre ordinateur.
+      * Renouveler un jeton.
+  summary:
+    en: |
+      * `docker` only sends requests. `eval $(docker-machine env NAME)` decides where to.
+      * Only managers change the swarm.
+    fr: |
+      * `docker` ne fait qu'envoyer des requêtes. `eval $(docker-machine env NOM)` décide à qui.
+      * Seuls les managers modifient le swarm.
 
 standIns: true
 strict: true
@@ -26,20 +45,19 @@ steps:
     text:
       en: |
         # A machine out of nothing
-        You need four machines with Docker, and have none. **docker-machine** creates them, here in the tab `host`, the shell of your own
-        computer:
+        You need four machines with Docker, and have none. **docker-machine** creates them, in the shell of your own computer:
 
         ${run}
 
-        Type this command into the shell below, or press `r`.
+        Type this command into the shell that it names.
       fr: |
         # Une machine à partir de rien
-        Il vous faut quatre machines avec Docker, et vous n'en avez aucune. **docker-machine** les crée, ici, dans l'onglet `host` : c'est
-        le shell de votre propre ordinateur.
+        Il vous faut quatre machines avec Docker, et vous n'en avez aucune. **docker-machine** les crée, dans le shell de votre
+        propre ordinateur :
 
         ${run}
 
-        Tapez cette commande dans le shell ci-dessous, ou appuyez sur `r`.
+        Tapez cette commande dans le shell indiqué.
     on: host
     run: docker-machine create -d virtualbox node-01
     timeout: 15m
@@ -52,6 +70,8 @@ steps:
       on: node-01
       run: docker info
       missing: {en: node-01 does not run yet., fr: node-01 ne tourne pas encore.}
+    mistakes:
+      - {run: docker-machine start node-01, says: node-01 does not run}
 
   - name: create node-02
     text:
@@ -73,6 +93,8 @@ steps:
       on: node-02
       run: docker info
       missing: {en: node-02 does not run yet., fr: node-02 ne tourne pas encore.}
+    mistakes:
+      - {run: docker-machine create -d virtualbox node-01, says: node-02 does not run}
 
   - name: create node-03
     text:
@@ -92,6 +114,8 @@ steps:
       on: node-03
       run: docker info
       missing: {en: node-03 does not run yet., fr: node-03 ne tourne pas encore.}
+    mistakes:
+      - {run: docker-machine create -d virtualbox node-01, says: node-03 does not run}
 
   - name: create node-04
     text:
@@ -111,6 +135,8 @@ steps:
       on: node-04
       run: docker info
       missing: {en: node-04 does not run yet., fr: node-04 ne tourne pas encore.}
+    mistakes:
+      - {run: docker-machine create -d virtualbox node-01, says: node-04 does not run}
 
   - name: four machines run
     text:
@@ -169,9 +195,14 @@ steps:
       on: host
       run: echo $DOCKER_HOST
       expect: {stdout: '${machine.node-01.url}'}
-      missing: {en: Your shell does not talk to node-01 yet., fr: Votre shell ne s'adresse pas encore à node-01.}
+      missing:
+        en: Your shell does not talk to node-01 yet. Without `eval`, `docker-machine env` only prints the variables.
+        fr: Votre shell ne s'adresse pas encore à node-01. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+    mistakes:
+      - {run: docker-machine env node-01, says: only prints}
 
   - name: node-01 is the active machine
+    proof: true
     on: host
     run: docker-machine active
     expect:
@@ -206,12 +237,15 @@ steps:
           - 'Swarm initialized: current node \([a-z0-9]{25}\) is now a manager\.'
           - '${machine.node-01.ip}:2377'
     check:
-      on: node-01
-      run: docker swarm join-token --quiet worker && docker swarm join-token --quiet manager
-      capture:
-        workerToken: '(SWMTKN-1-\S+)'
-        managerToken: 'SWMTKN-1-\S+\s+(SWMTKN-1-\S+)'
-      missing: {en: node-01 is not a manager yet., fr: node-01 n'est pas encore manager.}
+      - {node: node-01, role: manager}
+      - on: node-01
+        run: docker swarm join-token --quiet worker && docker swarm join-token --quiet manager
+        capture:
+          workerToken: '(SWMTKN-1-\S+)'
+          managerToken: 'SWMTKN-1-\S+\s+(SWMTKN-1-\S+)'
+        missing: {en: node-01 is not a manager yet., fr: node-01 n'est pas encore manager.}
+    mistakes:
+      - {on: node-02, run: docker swarm init, says: "was created on `node-02`", undo: docker swarm leave --force}
 
   - name: show the join command for managers
     text:
@@ -255,7 +289,11 @@ steps:
       on: host
       run: echo $DOCKER_HOST
       expect: {stdout: '${machine.node-02.url}'}
-      missing: {en: Your shell does not talk to node-02 yet., fr: Votre shell ne s'adresse pas encore à node-02.}
+      missing:
+        en: Your shell does not talk to node-02 yet. Without `eval`, `docker-machine env` only prints the variables.
+        fr: Votre shell ne s'adresse pas encore à node-02. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+    mistakes:
+      - {run: docker-machine env node-02, says: only prints}
 
   - name: node-02 joins with the manager token
     text:
@@ -273,15 +311,9 @@ steps:
     run: docker swarm join --token ${managerToken} $(docker-machine ip node-01)
     expect:
       stdout: This node joined a swarm as a manager.
-    check:
-      on: node-02
-      run: docker node ls
-      expect:
-        table:
-          has:
-            - where: {HOSTNAME: node-02}
-              cells: {MANAGER STATUS: /^(Leader|Reachable)$/}
-      missing: {en: node-02 is not a manager yet., fr: node-02 n'est pas encore manager.}
+    check: {node: node-02, role: manager}
+    mistakes:
+      - {run: docker swarm init, says: has a swarm of its own, undo: docker swarm leave --force}
 
   - name: one manager leads, the other is reachable
     text:
@@ -312,6 +344,7 @@ steps:
             cells: {ID: '/\*$/', STATUS: Ready, AVAILABILITY: Active, MANAGER STATUS: Reachable}
 
   - name: the engine's log shows cluster events
+    proof: true
     on: node-01
     # The tutorial follows the log with -f. The engine logs gossip, swarmd logs members.
     run: tail -n 1000 /var/log/docker.log
@@ -336,7 +369,11 @@ steps:
       on: host
       run: echo $DOCKER_HOST
       expect: {stdout: '${machine.node-03.url}'}
-      missing: {en: Your shell does not talk to node-03 yet., fr: Votre shell ne s'adresse pas encore à node-03.}
+      missing:
+        en: Your shell does not talk to node-03 yet. Without `eval`, `docker-machine env` only prints the variables.
+        fr: Votre shell ne s'adresse pas encore à node-03. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+    mistakes:
+      - {run: docker-machine env node-03, says: only prints}
 
   - name: node-03 joins with the worker token
     text:
@@ -359,11 +396,9 @@ steps:
     run: docker swarm join --token ${workerToken} $(docker-machine ip node-01)
     expect:
       stdout: This node joined a swarm as a worker.
-    check:
-      on: node-03
-      run: docker info --format '{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}}'
-      expect: {stdout: active false}
-      missing: {en: node-03 is not a worker of the swarm yet., fr: node-03 n'est pas encore un worker du swarm.}
+    check: {node: node-03, role: worker}
+    mistakes:
+      - {run: docker swarm join $(docker-machine ip node-01), says: not part of the swarm}
 
   - name: a worker cannot rotate the token
     text:
@@ -420,6 +455,8 @@ steps:
       capture:
         newWorkerToken: '(SWMTKN-1-\S+)'
       missing: {en: Workers can still join with the old token., fr: "Les workers peuvent encore entrer avec l'ancien jeton."}
+    mistakes:
+      - {run: docker swarm join-token --rotate worker, says: old token}
 
   - name: point the client at node-04
     text:
@@ -436,7 +473,11 @@ steps:
       on: host
       run: echo $DOCKER_HOST
       expect: {stdout: '${machine.node-04.url}'}
-      missing: {en: Your shell does not talk to node-04 yet., fr: Votre shell ne s'adresse pas encore à node-04.}
+      missing:
+        en: Your shell does not talk to node-04 yet. Without `eval`, `docker-machine env` only prints the variables.
+        fr: Votre shell ne s'adresse pas encore à node-04. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+    mistakes:
+      - {run: docker-machine env node-04, says: only prints}
 
   - name: the old token is refused
     text:
@@ -480,11 +521,9 @@ steps:
     run: docker swarm join --token ${newWorkerToken} $(docker-machine ip node-01)
     expect:
       stdout: This node joined a swarm as a worker.
-    check:
-      on: node-04
-      run: docker info --format '{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}}'
-      expect: {stdout: active false}
-      missing: {en: node-04 is not a worker of the swarm yet., fr: node-04 n'est pas encore un worker du swarm.}
+    check: {node: node-04, role: worker}
+    mistakes:
+      - {run: "docker swarm join --token ${workerToken} $(docker-machine ip node-01)", says: not part of the swarm}
 
   # ---- One manager, three workers
   - name: point the client at node-01 again
@@ -502,7 +541,11 @@ steps:
       on: host
       run: echo $DOCKER_HOST
       expect: {stdout: '${machine.node-01.url}'}
-      missing: {en: Your shell does not talk to node-01 yet., fr: Votre shell ne s'adresse pas encore à node-01.}
+      missing:
+        en: Your shell does not talk to node-01 yet. Without `eval`, `docker-machine env` only prints the variables.
+        fr: Votre shell ne s'adresse pas encore à node-01. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+    mistakes:
+      - {run: docker-machine env node-01, says: only prints}
 
   - name: demote node-02
     text:
@@ -517,15 +560,9 @@ steps:
     run: docker node demote node-02
     expect:
       stdout: Manager node-02 demoted in the swarm.
-    check:
-      on: node-01
-      run: docker node ls
-      expect:
-        table:
-          has:
-            - where: {HOSTNAME: node-02}
-              cells: {MANAGER STATUS: ''}
-      missing: {en: node-02 is still a manager., fr: node-02 est toujours manager.}
+    check: {node: node-02, role: worker}
+    mistakes:
+      - {run: docker node demote node-03, says: "is a manager, not a worker"}
 
   - name: one manager and three workers are left
     text:

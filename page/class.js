@@ -2,6 +2,7 @@ import { Connection } from "./connection.js";
 import { ask } from "./dialogs.js";
 import { element, fill, match } from "./elements.js";
 import { say, speak } from "./phrases.js";
+import { saveResults } from "./results.js";
 
 // The servers report at least this often.
 const longestSilence = 15_000;
@@ -32,7 +33,7 @@ function students() {
     }
   }
   const time = (student) => (isWorking(student) ? student.seconds : -1);
-  return [...found.values()].sort((a, b) => (isByTime && time(b) - time(a)) || a.number - b.number);
+  return [...found.values()].sort((a, b) => (isByTime && (b.needsHelp - a.needsHelp || time(b) - time(a))) || a.number - b.number);
 }
 
 function isWorking(student) {
@@ -73,7 +74,7 @@ function drawSummary(all) {
   const counts = new Map();
   for (const student of all) {
     if (!student.host.connection.isOpen) continue;
-    const state = student.phase !== "ready" ? phase(student) : student.isOnline ? say("online") : say("offline");
+    const state = student.needsHelp ? say("needsHelp") : student.phase !== "ready" ? phase(student) : student.isOnline ? say("online") : say("offline");
     counts.set(state, (counts.get(state) ?? 0) + 1);
   }
   const text = isRefused ? say("wrongTrainerKey") : [...counts].map(([state, count]) => `${count} ${state}`).join(", ");
@@ -89,7 +90,9 @@ function drawTools(all) {
   const text = JSON.stringify([isByTime, all.length, document.documentElement.lang]);
   if (byID("tools").dataset.drawn === text) return;
   byID("tools").dataset.drawn = text;
-  fill(byID("tools"), sort("byNumber", false), sort("byTime", true), element("button", { onclick: resetAll, disabled: !all.length }, say("resetAll")));
+  fill(byID("tools"), sort("byNumber", false), sort("byTime", true),
+    element("button", { onclick: () => saveResults(students(), byID("name").textContent), disabled: !all.length }, say("saveResults")),
+    element("button", { onclick: resetAll, disabled: !all.length }, say("resetAll")));
 }
 
 function drawHosts() {
@@ -108,10 +111,10 @@ function phase(student) {
 
 /** The values that a tile shows. It is drawn again when one of them changes. */
 function view(student) {
-  const { number, name, exercise, exercises, title, detail, isOnline, isLate, host } = student;
+  const { number, name, exercise, exercises, title, detail, isOnline, isLate, host, missing, shown, needsHelp } = student;
   const state = student.phase === "ready" && !exercise && exercises ? "finished" : student.phase;
   return {
-    number, name, exercise, exercises, title, detail, isOnline, isLate, state, phase: phase(student), time: duration(student.seconds),
+    number, name, exercise, exercises, title, detail, isOnline, isLate, missing, shown, needsHelp, state, phase: phase(student), time: duration(student.seconds),
     server: host.server, isOld: !host.connection.isOpen, language: document.documentElement.lang,
   };
 }
@@ -122,7 +125,7 @@ function drawStudent(tile, student) {
   const reset = () => ask(say("reset"), say("resetLoses", label), () => {
     hosts.find((host) => host.server === server)?.connection.send({ type: "class", command: "reset", student: number });
   });
-  tile.className = `student ${state} ${isOnline ? "online" : "offline"} ${isLate ? "late" : ""} ${isOld ? "old" : ""}`;
+  tile.className = `student ${state} ${isOnline ? "online" : "offline"} ${isLate ? "late" : ""} ${isOld ? "old" : ""} ${student.needsHelp ? "help" : ""}`;
   const focused = tile.contains(document.activeElement) ? document.activeElement.dataset.action : null;
   const progress = element("progress", { max: exercises || 1, value: state === "finished" ? exercises : (exercise ?? 1) - 1, "aria-hidden": true });
   fill(tile,
@@ -130,7 +133,9 @@ function drawStudent(tile, student) {
     state === "ready" && exercise ? element("p", { className: "exercise" }, element("b", {}, `${exercise}/${exercises}`), " ", student.title)
       : element("p", { className: "exercise" }, state === "finished" ? say("finishedLesson") : student.phase),
     exercises ? progress : null,
-    student.detail ? element("p", { className: "detail" }, student.detail) : null,
+    student.needsHelp ? element("strong", { className: "call" }, say("needsHelp")) : null,
+    student.detail || student.missing ? element("p", { className: "detail" }, (student.detail || student.missing).replaceAll("`", "")) : null,
+    student.shown?.length ? element("p", { className: "shown" }, say("shownExercises", student.shown.join(", "))) : null,
     element("div", { className: "actions" },
       element("span", { className: "time", title: isLate ? say("longest") : "" }, state === "ready" && exercise ? student.time : ""),
       element("a", { href: `http://${server}/#${key}&student=${number}`, target: "_blank", rel: "noopener", "data-action": "open", "aria-label": `${say("open")}: ${label}` }, say("open")),

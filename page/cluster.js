@@ -1,6 +1,6 @@
 import { ask, show } from "./dialogs.js";
 import { element, fill, match } from "./elements.js";
-import { say } from "./phrases.js";
+import { say, sayState } from "./phrases.js";
 
 // Distinguishable with colour blindness (after Okabe and Ito), as in `lab graph`.
 const palette = ["#0072B2", "#D55E00", "#009E73", "#CC79A7", "#B8860B", "#56B4E9", "#7F5FC4", "#6B7280"];
@@ -34,6 +34,13 @@ export class Cluster {
     return index < 0 ? "var(--quiet)" : palette[index % palette.length];
   }
 
+  /** The colour of a task, on its card and among the answers. Neighbours in a service differ. */
+  taskColour(task) {
+    const service = this.services.findIndex(([id]) => id === task.service);
+    const place = task.slot ? task.slot - 1 : this.connection.values.get(`machine/${task.machine}`)?.order ?? 0;
+    return service < 0 ? "var(--quiet)" : palette[(service * 3 + place) % palette.length];
+  }
+
   drawMachine(node, machine) {
     if (!machine.name) {
       node.className = "machine waiting";
@@ -42,12 +49,13 @@ export class Cluster {
     }
     const isRunning = machine.state === "Running";
     const isHealthy = isRunning && (machine.node ?? "ready") === "ready";
-    const role = machine.isLeader ? "leader" : machine.role;
+    const role = machine.isLeader ? "leader" : machine.hasOwnSwarm ? "manager" : machine.role;
     const remarks = [
       isRunning ? null : machine.state, isRunning && !isHealthy ? machine.node : null,
       machine.reachability === "unreachable" ? "unreachable" : null,
-      machine.availability && machine.availability !== "active" ? machine.availability : null, machine.isCut ? say("isCut") : null,
-    ].filter(Boolean);
+      machine.availability && machine.availability !== "active" ? machine.availability : null, machine.isCut ? "isCut" : null,
+      machine.hasOwnSwarm ? "ownSwarm" : null,
+    ].filter(Boolean).map(sayState);
     node.className = `machine ${machine.role} ${isHealthy ? "" : "ill"}`;
     const focused = node.contains(document.activeElement) ? document.activeElement.dataset.action : null;
     fill(node,
@@ -63,8 +71,11 @@ export class Cluster {
     const send = (command) => () => this.connection.send({ type: "control", command, machine: machine.name });
     const button = (name, sign, action) => element("button", {
       title: say(name), "aria-label": `${say(name)}: ${machine.name}`, "data-action": name, onclick: action,
-    }, sign);
-    const asked = (name, cost, command) => () => ask(`${say(name)}: ${machine.name}`, say(cost, machine.name), send(command));
+    }, sign, " ", say(`${name}Short`));
+    const asked = (name, cost, command) => () => {
+      const warning = command !== "drain" && this.costsQuorum(machine) ? ` ${say("costsQuorum")}` : "";
+      ask(`${say(name)}: ${machine.name}`, say(cost, machine.name) + warning, send(command));
+    };
     if (machine.state === "Not created") return [];
     if (!isRunning) return [button("start", "▶", send("start"))];
     return [
@@ -73,6 +84,13 @@ export class Cluster {
         : machine.node ? button("drain", "⤓", asked("drain", "drainLoses", "drain")) : null,
       machine.isCut ? null : button("cut", "✂", asked("cut", "cutLoses", "cut")),
     ];
+  }
+
+  /** Returns true if the other managers are no majority without this machine. */
+  costsQuorum(machine) {
+    const managers = this.connection.all("machine/").map(([, other]) => other).filter((other) => other.role === "manager" && other.node);
+    const rest = managers.filter((other) => other.name !== machine.name && other.state === "Running" && other.reachability !== "unreachable");
+    return managers.some((other) => other.name === machine.name) && rest.length <= managers.length / 2;
   }
 
   tasks(tasks) {
@@ -102,6 +120,7 @@ export class Cluster {
     const isEnding = task.desired === "shutdown" || task.desired === "remove";
     const state = ["failed", "rejected", "orphaned"].includes(task.state) ? "failed" : isEnding ? "ending" : task.state === "running" ? "running" : "starting";
     const chip = this.chip(task.service, "", state);
+    chip.style.setProperty("--colour", this.taskColour(task));
     chip.dataset.task = id;
     chip.dataset.since = task.since;
     chip.append(element("button", {

@@ -24,7 +24,7 @@ export class Connection {
     this.server = server;
   }
 
-  /** Calls a function for "state", "open", "close", "output", "command" and "moved". */
+  /** Calls a function for "state", "open", "close", "output", "command", "file" and "moved". */
   on(event, listener) {
     this.#listeners.set(event, listener);
   }
@@ -70,7 +70,8 @@ export class Connection {
       return;
     }
     const message = JSON.parse(data);
-    if (message.type === "command") return this.#call("command", message.terminal, message.text);
+    if (message.type === "command") return this.#call("command", message.terminal, message.text, message.interrupts);
+    if (message.type === "file") return this.#call("file", message);
     if (message.type === "moved") return this.#call("moved", message.address);
     if (message.type === "welcome") this.welcome = message;
     if (message.type !== "state") return;

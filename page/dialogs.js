@@ -5,8 +5,8 @@ const dialog = document.getElementById("dialog");
 
 /** Shows a text with buttons. The first one has the focus, so that Enter never destroys anything. */
 export function show(title, content, buttons = []) {
-  const choices = [[say(buttons.length ? "cancel" : "close"), () => {}], ...buttons].map(([text, action]) =>
-    element("button", { onclick: () => { dialog.close(); action(); } }, text));
+  const choices = [[say(buttons.length ? "cancel" : "close"), () => {}], ...buttons].map(([text, action, className = ""]) =>
+    element("button", { className, onclick: () => { dialog.close(); action(); } }, text));
   fill(dialog, element("h2", { id: "question" }, title), content, element("menu", {}, choices));
   dialog.setAttribute("aria-labelledby", "question");
   if (!dialog.open) dialog.showModal();
@@ -14,6 +14,6 @@ export function show(title, content, buttons = []) {
 }
 
 /** Asks before an action, and says what it costs. */
-export function ask(title, cost, action) {
-  show(title, [element("p", {}, cost)], [[title, action]]);
+export function ask(title, cost, action, destroys = true) {
+  show(title, [element("p", {}, cost)], [[title, action, destroys ? "danger" : "next"]]);
 }

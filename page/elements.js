@@ -28,7 +28,7 @@ export function match(parent, items, create, update) {
   const old = new Map([...parent.children].map((child) => [child.matchKey, child]));
   let place = parent.firstElementChild;
   for (const [key, value] of items) {
-    const text = JSON.stringify(value);
+    const text = JSON.stringify([value, document.documentElement.lang]);
     let child = old.get(key);
     old.delete(key);
     if (!child) {

@@ -1,81 +1,204 @@
+// @ts-check
 import { ask } from "./dialogs.js";
 import { element, fill } from "./elements.js";
 import { say } from "./phrases.js";
 import { blocks, words } from "./text.js";
 
+/**
+ * The value "lesson", as PageEntries.Lesson describes it.
+ *
+ * @typedef {{text: string, terminal: string, interrupts: boolean}} Command
+ * @typedef {{
+ *   title: string, phase: string, detail: string, exercises: {title: string, isDone: boolean, isSolved: boolean}[], current?: number,
+ *   goals?: string, text: string, hints: string[], hintsLeft: number, answers: string[], chosen?: number, missing?: string,
+ *   afterwards?: string, isOpen: boolean, notice?: string, terminal?: string, file?: string, commands: Command[],
+ * }} View
+ */
+
+/** The milliseconds in which a click is still meant for the exercise before. */
+const doubleClick = 600;
+
 /** Shows the exercises of a lesson. */
 export class Lesson {
-  #last;
-  #exercise;
+  /** The content of each part when it was last drawn. Parts that have not changed keep their selection and their open sections. */
+  #drawn = new Map();
+  /** @type {number | undefined} */
+  #exercise = -1;
+  #appeared = 0;
 
-  constructor(connection, terminals) {
+  /**
+   * @param {import("./connection.js").Connection} connection
+   * @param {import("./terminals.js").Terminals} terminals
+   * @param {import("./course.js").Course} course
+   * @param {import("./services.js").Services} services
+   */
+  constructor(connection, terminals, course, services) {
     this.connection = connection;
     this.terminals = terminals;
+    this.course = course;
+    this.services = services;
     this.panel = document.getElementById("lesson");
+    this.parts = { head: element("div", { className: "head" }), text: element("div"), extras: element("div"), state: element("div", { id: "state", role: "status" }), menu: element("menu") };
+    this.article = element("article", {}, this.parts.text, this.parts.extras);
+    fill(this.panel, this.parts.head, this.article, this.parts.state, this.parts.menu);
     document.addEventListener("keydown", (event) => {
       if (!event.altKey || event.ctrlKey || event.code !== "KeyL" || this.panel.hidden) return;
-      this.panel.querySelector("menu button")?.focus();
+      /** @type {HTMLElement} */ (this.panel.querySelector("menu button:enabled"))?.focus();
       event.preventDefault();
     });
   }
 
   draw() {
+    /** @type {View} */
     const lesson = this.connection.values.get("lesson");
-    const lab = this.connection.values.get("lab");
     this.panel.hidden = !lesson;
-    const text = JSON.stringify([lesson, lab]);
-    if (!lesson || text === this.#last) return;
-    this.#last = text;
-    const focused = this.panel.contains(document.activeElement) ? document.activeElement.dataset.command : null;
-    const place = this.panel.querySelector("article")?.scrollTop ?? 0;
-    fill(this.panel, this.head(lesson, lab), this.body(lesson), this.buttons(lesson));
-    if (this.#exercise === lesson.current) this.panel.querySelector("article").scrollTop = place;
-    this.#exercise = lesson.current;
-    if (focused) this.panel.querySelector(`[data-command="${focused}"]`)?.focus();
+    if (!lesson) return;
+    if (this.#exercise !== lesson.current) this.#begin(lesson);
+    const { exercises, current, phase, hints, answers, chosen, afterwards, commands } = lesson;
+    const surroundings = [this.connection.all("picture/").map(([path]) => path), this.services.version(), commands.length > 0];
+    const focused = this.panel.contains(document.activeElement) ? document.activeElement.getAttribute("data-command") : null;
+    this.#fill("head", [exercises, current], () => this.#head(lesson));
+    this.#fill("text", [current, exercises[current]?.title, lesson.goals, lesson.text, lesson.file, phase === "finished", surroundings], () => this.#text(lesson));
+    const isNew = this.#fill("extras", [hints, answers, chosen, afterwards, phase === "learning", phase === "finished" && this.course.next(), surroundings], () => this.#extras(lesson));
+    if (isNew && (hints.length || afterwards)) this.parts.extras.lastElementChild?.scrollIntoView({ block: "nearest" });
+    this.#fill("state", [phase, lesson.detail, lesson.missing, lesson.notice], () => this.#state(lesson));
+    const isFresh = performance.now() - this.#appeared < doubleClick;
+    this.#fill("menu", [phase, current, lesson.isOpen, lesson.hintsLeft, commands.length, isFresh], () => this.#buttons(lesson, isFresh));
+    if (focused) /** @type {HTMLElement} */ (this.panel.querySelector(`[data-command="${focused}"]`))?.focus();
   }
 
-  head(lesson, lab) {
+  /** @param {View} lesson */
+  #begin(lesson) {
+    this.#exercise = lesson.current;
+    this.#appeared = performance.now();
+    this.article.scrollTop = 0;
+    setTimeout(() => this.draw(), doubleClick + 10);
+    if (lesson.terminal && this.connection.welcome.role !== "trainer") this.terminals.show(lesson.terminal);
+  }
+
+  /**
+   * Draws a part if its values have changed, and returns true then.
+   *
+   * @param {keyof Lesson["parts"]} part
+   * @param {unknown[]} values
+   * @param {() => unknown[]} content
+   */
+  #fill(part, values, content) {
+    const text = JSON.stringify([values, document.documentElement.lang]);
+    if (this.#drawn.get(part) === text) return false;
+    this.#drawn.set(part, text);
+    fill(this.parts[part], ...content());
+    return true;
+  }
+
+  /**
+   * @param {View} lesson
+   * @returns {import("./text.js").Context}
+   */
+  #context(lesson) {
+    const unused = [...lesson.commands];
+    const plain = (/** @type {string} */ text) => text.trim().replace(/\s+/g, " ");
+    return {
+      picture: (path) => this.connection.values.get(`picture/${path}`),
+      link: (address) => this.services.translate(address),
+      // Only the server decides what a command is, and where it runs.
+      command: (text) => {
+        const index = unused.findIndex((command) => plain(command.text) === plain(text));
+        return index < 0 ? null : this.#command(unused.splice(index, 1)[0]);
+      },
+    };
+  }
+
+  /** @param {Command} command */
+  #command(command) {
+    const label = command.terminal ? say("runOn", this.terminals.label(command.terminal)) : say("run");
+    const isPossible = !command.terminal || this.terminals.has(command.terminal);
+    return element("div", { className: "command" },
+      element("pre", {}, command.text),
+      element("button", { disabled: !isPossible, onclick: () => this.terminals.run(command.terminal, command.text, command.interrupts) }, `${label} ⏎`));
+  }
+
+  /** @param {View} lesson */
+  #head(lesson) {
     const count = lesson.exercises.length;
     const here = lesson.current ?? count;
-    const dots = lesson.exercises.map((exercise, index) => element("li", {}, element("button", {
-      className: `${exercise.isDone ? "done" : ""} ${exercise.isSolved ? "solved" : ""} ${index === lesson.current ? "here" : ""}`,
-      title: `${index + 1}. ${exercise.title}`, "aria-label": `${index + 1}. ${exercise.title}`, disabled: index >= here,
-      onclick: () => ask(say("back", index + 1), say("undoLoses"), () => this.send("undo", index)),
-    })));
-    const languages = lab.languages.length < 2 ? [] : lab.languages.map((language) => element("button", {
-      "aria-pressed": lab.language.startsWith(language), onclick: () => this.connection.send({ type: "language", language }),
-    }, language));
-    return element("div", { className: "head" },
-      element("p", {}, lesson.current == null ? "" : say("exercise", here + 1, count), element("span", { className: "languages" }, languages)),
-      element("ol", { className: "dots" }, dots));
+    const dots = lesson.exercises.map((exercise, index) => {
+      const title = `${index + 1}. ${exercise.title}${exercise.isSolved ? ` (${say("wasShown")})` : ""}`;
+      return element("li", {}, element("button", {
+        className: `${exercise.isDone ? "done" : ""} ${exercise.isSolved ? "solved" : ""} ${index === lesson.current ? "here" : ""}`,
+        title, "aria-label": title, disabled: index >= here,
+        onclick: () => ask(say("back", index + 1), say("undoLoses"), () => this.#send("undo", { exercise: index })),
+      }));
+    });
+    const legend = lesson.exercises.some((exercise) => exercise.isSolved) ? element("small", {}, say("dotsLegend")) : null;
+    return count < 2 ? [] : [element("p", {}, lesson.current == null ? say("finishedLesson") : say("exercise", here + 1, count), legend), element("ol", { className: "dots" }, dots)];
   }
 
-  body(lesson) {
-    const run = (terminal, text) => this.terminals.run(terminal, text);
-    const state = { busy: lesson.detail || say("preparing"), stuck: `${say("stuck")} ${lesson.detail}`, done: say("done"), finished: say("finished") }[lesson.phase];
-    return element("article", {},
-      lesson.current == null ? null : element("h2", {}, words(lesson.exercises[lesson.current].title)),
-      blocks(lesson.text, run),
-      lesson.hints.map((hint) => element("aside", {}, blocks(hint, run))),
-      lesson.notice ? element("pre", { className: "notice" }, lesson.notice) : null,
-      lesson.phase === "learning" && lesson.missing ? element("p", { className: "missing", role: "status" }, words(lesson.missing)) : null,
-      state ? element("p", { className: `state ${lesson.phase}`, role: "status" }, state) : null);
+  /** @param {View} lesson */
+  #text(lesson) {
+    const context = this.#context(lesson);
+    const title = lesson.phase === "finished" ? say("finished") : lesson.exercises[lesson.current]?.title ?? "";
+    const goals = lesson.goals && element("details", { className: "goals", open: true }, element("summary", {}, say("goals")), blocks(lesson.goals, context));
+    const edit = () => this.terminals.edit(lesson.terminal, lesson.file);
+    const exercise = [element("h2", {}, words(title)), blocks(lesson.text, context), lesson.file ? element("p", {}, element("button", { onclick: edit }, say("edit", lesson.file))) : null];
+    // The goals of a puzzle describe its swarm, and are longer than its symptom.
+    return lesson.exercises.length < 2 ? [...exercise, goals || null] : [goals || null, ...exercise];
   }
 
-  buttons(lesson) {
-    const button = (name, command, isPossible, action) => element("button", {
-      "data-command": command, disabled: !isPossible, onclick: action ?? (() => this.send(command)),
-    }, say(name));
+  /** @param {View} lesson */
+  #extras(lesson) {
+    const context = this.#context(lesson);
+    const answers = lesson.answers.map((answer, index) => element("li", {}, element("button", {
+      className: index !== lesson.chosen ? "" : lesson.phase === "done" ? "right" : "wrong", disabled: lesson.phase !== "learning",
+      onclick: () => this.#send("answer", { answer: index }),
+    }, words(answer))));
+    return [
+      answers.length ? element("ul", { className: "answers" }, answers) : null,
+      lesson.hints.map((hint) => element("aside", {}, blocks(hint, context))),
+      lesson.afterwards ? element("div", { className: "afterwards" }, blocks(lesson.afterwards, context)) : null,
+      lesson.phase === "finished" ? this.course.buttons(lesson.exercises.length < 2) : null,
+    ];
+  }
+
+  /** @param {View} lesson */
+  #state(lesson) {
+    const context = this.#context(lesson);
+    const line = (/** @type {string} */ className, /** @type {unknown} */ content) => element("p", { className }, content);
+    const { phase, detail } = lesson;
+    return [
+      lesson.notice ? line("notice", words(lesson.notice, context)) : null,
+      phase === "learning" && lesson.missing ? line("missing", words(lesson.missing, context)) : null,
+      phase === "preparing" ? line("state busy", detail ? say("preparingStep", detail) : say("preparing")) : null,
+      phase === "busy" ? line("state busy", words(detail)) : null,
+      phase === "stuck" ? line("state stuck", [say("stuck"), " ", element("code", {}, detail)]) : null,
+      phase === "done" ? line("state done", say("done")) : null,
+    ];
+  }
+
+  /**
+   * @param {View} lesson
+   * @param {boolean} isFresh true while a click may be the second half of a double click.
+   */
+  #buttons(lesson, isFresh) {
+    const button = (/** @type {string} */ name, /** @type {boolean} */ isPossible, /** @type {() => void} */ onclick) =>
+      element("button", { "data-command": name, className: name, disabled: !isPossible, onclick }, say(name));
     const isLearning = lesson.phase === "learning";
-    const undo = () => ask(say("undo"), say("undoLoses"), () => this.send("undo", lesson.current ?? lesson.exercises.length - 1));
-    return element("menu", {},
-      button("hint", "hint", isLearning && lesson.hintsLeft > 0),
-      button("solution", "solve", isLearning && !lesson.isOpen),
-      button("undo", "undo", lesson.phase !== "busy" && lesson.exercises.length > 0, undo),
-      button(isLearning && !lesson.isOpen ? "nextUnsolved" : "next", "next", ["learning", "done", "stuck"].includes(lesson.phase)));
+    const isHidden = lesson.phase === "preparing" || lesson.phase === "stuck";
+    const exercise = lesson.current ?? lesson.exercises.length - 1;
+    return [
+      button("hint", isLearning && lesson.hintsLeft > 0, () => this.#send("hint")),
+      button("solution", isLearning && !isFresh && (!lesson.isOpen || lesson.commands.length > 0), () => this.#send("solve")),
+      button("skip", isHidden || (isLearning && !lesson.isOpen), () => ask(say("skip"), say(isHidden ? "skipPreparation" : "skipExercise"), () => this.#send("skip"), false)),
+      button("undo", true, () => ask(say("undo"), say("undoLoses"), () => this.#send("undo", { exercise }))),
+      button("next", !isFresh && (lesson.phase === "done" || (isLearning && lesson.isOpen)), () => this.#send("next")),
+    ];
   }
 
-  send(command, exercise) {
-    this.connection.send({ type: "lesson", command, exercise });
+  /**
+   * @param {string} command
+   * @param {object} [values]
+   */
+  #send(command, values) {
+    this.connection.send({ type: "lesson", command, ...values });
   }
 }

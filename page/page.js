@@ -1,11 +1,14 @@
 import { Cluster } from "./cluster.js";
 import { Connection } from "./connection.js";
+import { Course } from "./course.js";
 import { ask, show } from "./dialogs.js";
 import { element, fill } from "./elements.js";
 import { Lesson } from "./lesson.js";
+import { changeTextSize, makeResizable } from "./panes.js";
 import { say, speak } from "./phrases.js";
 import { Ports } from "./ports.js";
 import { Seat, showKeyForm } from "./seat.js";
+import { Services } from "./services.js";
 import { Terminals } from "./terminals.js";
 
 const byID = (id) => document.getElementById(id);
@@ -14,27 +17,38 @@ const [address, student] = location.hash.slice(1).split("&student=");
 const connection = new Connection({ key: address || (sessionStorage.getItem("key") ?? ""), student: student ? Number(student) : undefined });
 const terminals = new Terminals(connection);
 const cluster = new Cluster(connection, terminals);
-const ports = new Ports(connection, cluster);
-const lesson = new Lesson(connection, terminals);
+const services = new Services(connection);
+const course = new Course(connection, plan);
+const ports = new Ports(connection, cluster, services);
+const lesson = new Lesson(connection, terminals, course, services);
 const seat = new Seat(connection);
-let [isPlanned, wasOpen] = [false, false];
+let [isPlanned, wasOpen, shownLab] = [false, false, undefined];
+makeResizable(byID("columns"), "--lesson-width");
+makeResizable(byID("rows"), "--swarm-height");
 
 function draw() {
   isPlanned = false;
   const { values } = connection;
   const lab = values.get("lab");
   seat.draw();
-  if (!lab) return;
-  speak(lab.language);
-  document.title = `${lab.name} · lab`;
-  byID("name").textContent = lab.name;
-  cluster.draw();
-  ports.draw();
-  terminals.draw(lab.terminals);
-  terminals.follow();
-  lesson.draw();
+  if (!lab && !course.value) return;
+  // The terminals belong to the machines of one lab.
+  if (shownLab && shownLab !== lab?.name) return location.reload();
+  shownLab = lab?.name;
+  speak(lab?.language ?? course.value.language);
+  const title = course.isShown ? say("courseTitle") : values.get("lesson")?.title ?? lab.name;
+  document.title = `${title} · lab`;
+  byID("name").textContent = title;
+  if (course.value) document.querySelector("main").hidden = course.isShown;
+  course.draw();
   drawTools(lab, values.get("control"));
   drawNotice(values.get("control"));
+  if (!lab) return;
+  cluster.draw();
+  ports.draw();
+  terminals.draw(lab.terminals, lab.secondTerminals);
+  lesson.draw();
+  terminals.follow();
   drawAlarm(values.get("swarm"));
 }
 
@@ -49,7 +63,7 @@ function drawNotice(control) {
 function drawAlarm(swarm) {
   const managers = connection.all("machine/").filter(([, machine]) => machine.role === "manager");
   const gone = managers.filter(([, machine]) => machine.state !== "Running" || machine.reachability === "unreachable").length;
-  const text = swarm === "withoutQuorum" ? say("withoutQuorum", `${gone}/${managers.length}`) : swarm === "unreachable" ? say("unreachable") : "";
+  const text = swarm === "withoutQuorum" ? say(gone > 1 ? "withoutQuorum" : "withoutQuorumOne", Math.max(1, gone), managers.length) : swarm === "unreachable" ? say("unreachable") : "";
   const alarm = byID("alarm");
   alarm.hidden = !text;
   if (alarm.textContent !== text) alarm.textContent = text;
@@ -58,7 +72,7 @@ function drawAlarm(swarm) {
 
 function drawTools(lab, control) {
   const tools = byID("tools");
-  const text = JSON.stringify([lab, control]);
+  const text = JSON.stringify([lab, control, course.isShown, Boolean(course.value), document.documentElement.lang]);
   if (tools.dataset.drawn === text) return;
   tools.dataset.drawn = text;
   const send = (command, values) => connection.send({ type: "control", command, ...values });
@@ -69,10 +83,20 @@ function drawTools(lab, control) {
   };
   const rewind = () => show(say("rewind"), [element("ul", {}, control.checkpoints.map((name) => element("li", {},
     element("button", { onclick: () => ask(say("rewind"), say("rewindLoses", name), () => send("rewind", { name })) }, name))))]);
-  fill(tools,
+  const current = document.documentElement.lang;
+  const all = course.isShown ? ["en", "fr"] : lab.languages;
+  const languages = (all.length < 2 ? [] : all).map((language) => element("button", {
+    "aria-pressed": (lab?.language ?? current).startsWith(language), onclick: () => connection.send({ type: "language", language }),
+  }, language));
+  const size = (phrase, sign, step) => element("button", { "aria-label": say(phrase), title: say(phrase), onclick: () => { changeTextSize(step); terminals.fit(); } }, sign);
+  const machines = course.isShown ? [] : [
     control?.cut.length ? element("button", { onclick: () => send("heal") }, say("heal")) : null,
     lab.isLight ? null : element("button", { onclick: checkpoint }, say("checkpoint")),
-    control?.checkpoints.length ? element("button", { onclick: rewind }, say("rewind")) : null);
+    control?.checkpoints.length ? element("button", { onclick: rewind }, say("rewind")) : null,
+  ];
+  fill(tools, machines,
+    course.value && lab ? element("button", { onclick: () => course.show(!course.isShown) }, say(course.isShown ? "backToLesson" : "allLessons")) : null,
+    element("span", { className: "languages" }, size("smaller", "A−", -1), size("larger", "A+", 1), languages));
 }
 
 function plan() {

@@ -10,14 +10,28 @@ const english = {
   cutLoses: "{} and the other machines cannot reach each other for 10 minutes, or until you restore the connections. Nothing on {} is lost.",
   rewindLoses: "All machines return to the checkpoint “{}”. Everything done since then is lost.",
   checkpointName: "Name of the checkpoint",
-  waiting: "waiting for a machine", withoutQuorum: "{} managers are gone, so nothing can be changed. Services go on.",
+  waiting: "waiting for a machine", withoutQuorum: "{} of {} managers are gone, so nothing can be changed. Services go on.",
+  withoutQuorumOne: "{} of {} managers is gone, so nothing can be changed. Services go on.",
+  costsQuorum: "The other managers are no majority: the swarm can then neither be changed nor replace containers.",
+  offShort: "Power", startShort: "Start", drainShort: "Drain", activateShort: "Use", cutShort: "Network", ownSwarm: "a swarm of its own",
+  legend: "Each block is a request to {}, in the colour of the task that answered. An empty one got no answer.", openPort: "Open port {} in a new tab",
   unreachable: "No manager answers. This is the last known state.",
   lost: "The connection to lab is lost. Waiting for it to return…",
   refused: "This address is no longer valid. “lab open” prints the current one.",
   outage: "longest silence {}", steady: "always answered", silent: "no answer", isCut: "cut off",
   log: "Show its log", since: "since {}", exercise: "Exercise {} of {}", hint: "Hint", solution: "Show me", next: "Next", undo: "Undo",
-  nextUnsolved: "Do it for me", run: "Run", done: "Done. Go on when you have read the output.",
-  finished: "This was the last exercise. Well done!", preparing: "Preparing the next exercise…", stuck: "lab cannot go on, and tries again:",
+  skip: "Skip", skipExercise: "lab does this exercise for you, and goes on.", run: "Run", runOn: "Run on {}", done: "Done. Go on when you have read the output.",
+  finished: "This was the last exercise. Well done!", preparing: "Preparing the exercise…", preparingStep: "Preparing the exercise: {}…",
+  stuck: "lab cannot prepare the exercise, and tries again. You can undo, or skip this.", skipPreparation: "lab goes on without this preparation. The exercise may not work then.",
+  goals: "In this lesson", wasShown: "shown by lab", dotsLegend: "● by you   ○ shown by lab", edit: "Edit {}", smaller: "Smaller text", larger: "Larger text",
+  secondTerminal: "+ Terminal", editor: "Editor", file: "File", save: "Save", saved: "Saved {}", unsaved: "{} is not saved", fileError: "{}",
+  losesEdits: "Your changes to {} are not saved, and will be lost.",
+  courseTitle: "Learn Docker Swarm", courseLead: "Each lesson gives you machines of your own. Break them as you like: you can always go back.",
+  allLessons: "All lessons", backToLesson: "Back to the lesson", begin: "Begin", resume: "Continue", removeMachines: "Remove its machines",
+  removesLesson: "The machines of this lesson are removed, with everything on them.", nextLesson: "Next lesson: {}", anotherPuzzle: "Another puzzle",
+  workingOnMachines: "One moment, please…", exercises: "{} exercises", beginner: "Beginner", intermediate: "Intermediate", advanced: "Advanced",
+  help: "I need help", helpAsked: "The trainer knows that you need help.", helped: "No longer", helpGiven: "Help given", needsHelp: "needs help",
+  shownExercises: "Shown by lab: {}", saveResults: "Save as CSV",
   undoLoses: "All machines return to the start of this exercise. Everything done since then is lost.",
   back: "Back to exercise {}", terminals: "Terminals", host: "this computer",
   keys: "Alt+1 to Alt+9: terminals. Alt+L: lesson. Ctrl+Shift+C and Ctrl+Shift+V: copy and paste.",
@@ -43,18 +57,32 @@ const french = {
   checkpoint: "Point de reprise", rewind: "Revenir", cancel: "Annuler", close: "Fermer", all: "Tous", one: "Un seul",
   offLoses: "{} s'arrête tout de suite, comme après une panne de courant. Ses conteneurs se terminent, et ce qui n'est pas écrit sur le disque est perdu.",
   drainLoses: "Les conteneurs de {} s'arrêtent, et démarrent sur d'autres machines. Leurs données sont perdues, les volumes restent sur {}.",
-  cutLoses: "{} et les autres machines ne se joignent plus pendant 10 minutes, ou jusqu'à ce que vous rétablissiez les connexions. Rien n'est perdu sur {}.",
+  cutLoses: "{} et les autres machines ne peuvent plus communiquer pendant 10 minutes, ou jusqu'à ce que vous rétablissiez les connexions. Rien n'est perdu sur {}.",
   rewindLoses: "Toutes les machines reviennent au point « {} ». Tout ce qui a été fait depuis est perdu.",
   checkpointName: "Nom du point de reprise",
-  waiting: "attend une machine", withoutQuorum: "{} managers ont disparu : rien ne peut être changé. Les services continuent.",
+  waiting: "attend une machine", withoutQuorum: "{} managers sur {} ont disparu : rien ne peut être changé. Les services continuent.",
+  withoutQuorumOne: "{} manager sur {} a disparu : rien ne peut être changé. Les services continuent.",
+  costsQuorum: "Les autres managers ne forment pas une majorité : le swarm ne pourra plus être modifié, ni remplacer de conteneurs.",
+  offShort: "Courant", startShort: "Démarrer", drainShort: "Vider", activateShort: "Utiliser", cutShort: "Réseau", ownSwarm: "son propre swarm",
+  legend: "Chaque bloc est une requête à {}, dans la couleur de la tâche qui a répondu. Un bloc vide est resté sans réponse.", openPort: "Ouvrir le port {} dans un nouvel onglet",
   unreachable: "Aucun manager ne répond. Voici le dernier état connu.",
   lost: "La connexion à lab est perdue. En attente de son retour…",
   refused: "Cette adresse n'est plus valable. « lab open » affiche l'actuelle.",
   outage: "plus long silence {}", steady: "a toujours répondu", silent: "aucune réponse", isCut: "isolée",
-  log: "Voir son journal", since: "depuis {}", exercise: "Exercice {} sur {}", hint: "Indice", solution: "Montrer", next: "Suite", undo: "Annuler",
-  nextUnsolved: "Le faire pour moi", run: "Exécuter", done: "C'est fait. Continuez quand vous avez lu le résultat.",
-  finished: "C'était le dernier exercice. Bravo !", preparing: "Préparation de l'exercice suivant…",
-  stuck: "lab ne peut pas continuer, et essaie de nouveau :",
+  log: "Voir son journal", since: "depuis {}", exercise: "Exercice {} sur {}", hint: "Indice", solution: "Montrer", next: "Suite", undo: "Revenir en arrière",
+  skip: "Passer", skipExercise: "lab fait cet exercice à votre place, et continue.", run: "Exécuter", runOn: "Exécuter sur {}", done: "C'est fait. Continuez quand vous avez lu le résultat.",
+  finished: "C'était le dernier exercice. Bravo !", preparing: "Préparation de l'exercice…", preparingStep: "Préparation de l'exercice : {}…",
+  stuck: "lab ne peut pas préparer l'exercice, et réessaie. Vous pouvez revenir en arrière, ou passer.",
+  skipPreparation: "lab continue sans cette préparation. L'exercice risque alors de ne pas fonctionner.",
+  goals: "Dans cette leçon", wasShown: "montré par lab", dotsLegend: "● par vous   ○ montré par lab", edit: "Modifier {}", smaller: "Texte plus petit", larger: "Texte plus grand",
+  secondTerminal: "+ Terminal", editor: "Éditeur", file: "Fichier", save: "Enregistrer", saved: "{} est enregistré", unsaved: "{} n'est pas enregistré",
+  losesEdits: "Vos modifications de {} ne sont pas enregistrées, et seront perdues.",
+  courseTitle: "Apprendre Docker Swarm", courseLead: "Chaque leçon vous donne vos propres machines. Cassez-les à loisir : vous pouvez toujours revenir en arrière.",
+  allLessons: "Toutes les leçons", backToLesson: "Retour à la leçon", begin: "Commencer", resume: "Continuer", removeMachines: "Supprimer ses machines",
+  removesLesson: "Les machines de cette leçon sont supprimées, avec tout ce qu'elles contiennent.", nextLesson: "Leçon suivante : {}", anotherPuzzle: "Une autre panne",
+  workingOnMachines: "Un instant…", exercises: "{} exercices", beginner: "Débutant", intermediate: "Intermédiaire", advanced: "Avancé",
+  help: "J'ai besoin d'aide", helpAsked: "Le formateur sait que vous avez besoin d'aide.", helped: "Plus maintenant", helpGiven: "Aide apportée", needsHelp: "a besoin d'aide",
+  shownExercises: "Montré par lab : {}", saveResults: "Enregistrer en CSV",
   undoLoses: "Toutes les machines reviennent au début de cet exercice. Tout ce qui a été fait depuis est perdu.",
   back: "Revenir à l'exercice {}", terminals: "Terminaux", host: "cet ordinateur",
   keys: "Alt+1 à Alt+9 : terminaux. Alt+L : leçon. Ctrl+Maj+C et Ctrl+Maj+V : copier et coller.",
@@ -66,12 +94,18 @@ const french = {
   guestHelp: "Il pourrait utiliser vos terminaux et vos boutons jusqu'à ce que vous y mettiez fin.", wasReset: "Le formateur ramène votre lab à son début.",
   allow: "Autoriser", refuse: "Non", trainerTypes: "Le formateur peut écrire.", end: "Terminer", watching: "Vous regardez {}.", student: "l'élève {}",
   askToType: "Demander à écrire", asked: "En attente de la réponse de l'élève…", youType: "Vous pouvez écrire.", isOffline: "L'élève n'est pas là.",
-  byNumber: "Par numéro", byTime: "Par durée", open: "Ouvrir", reset: "Rétablir", resetAll: "Tout rétablir",
+  byNumber: "Par numéro", byTime: "Par durée", open: "Ouvrir", reset: "Réinitialiser", resetAll: "Tout réinitialiser",
   resetLoses: "Le lab de {} revient à son premier exercice, et ses machines sont créées de nouveau. Tout ce qui y a été fait est perdu.",
   resetAllLoses: "Les labs des {} élèves reviennent à leur premier exercice, et leurs machines sont créées de nouveau. Tout ce qui y a été fait est perdu.",
   phaseWaiting: "en attente", phasePreparing: "en préparation", phaseFailed: "a échoué", phaseReady: "prêt", finishedLesson: "terminé",
   online: "connecté", offline: "absent", silentHost: "{} ne répond plus depuis {}. Ses élèves sont affichés dans leur dernier état connu.", neverHost: "{} ne répond pas.",
   wrongTrainerKey: "Cette adresse n'est plus valable. « lab class open » affiche l'actuelle.", longest: "bien plus longtemps que les autres",
+};
+
+// The states of machines and nodes. In English, they are Docker's own words.
+const frenchStates = {
+  Stopped: "éteinte", Starting: "démarre", Stopping: "s'éteint", Paused: "en pause", Saved: "suspendue", Error: "en erreur", "Not created": "pas encore créée",
+  "Not Found": "introuvable", down: "en panne", unknown: "état inconnu", disconnected: "déconnectée", unreachable: "injoignable", drain: "vidée", pause: "en pause",
 };
 
 let phrases = english;
@@ -85,4 +119,9 @@ export function speak(language) {
 export function say(name, ...values) {
   let next = 0;
   return phrases[name].replaceAll("{}", () => values[Math.min(next++, values.length - 1)]);
+}
+
+/** Returns the state of a machine or node in the reader's language. */
+export function sayState(state) {
+  return (phrases !== english && frenchStates[state]) || (["isCut", "ownSwarm"].includes(state) ? say(state) : state);
 }

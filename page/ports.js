@@ -3,7 +3,8 @@ import { say } from "./phrases.js";
 
 /** Shows who answered at each published port, and how long nobody did. */
 export class Ports {
-  constructor(connection, cluster) {
+  constructor(connection, cluster, services) {
+    this.services = services;
     this.connection = connection;
     this.cluster = cluster;
     this.list = document.getElementById("ports");
@@ -11,13 +12,18 @@ export class Ports {
 
   draw() {
     const ports = this.connection.all("port/").sort(([a], [b]) => a - b);
-    const colours = new Map(this.connection.all("task/").map(([id, task]) => [id, this.shade(task)]));
-    match(this.list, ports.map(([port, answers]) => [port, { port, answers }]), create, (node, { port, answers }) => {
+    const colours = new Map(this.connection.all("task/").map(([id, task]) => [id, this.cluster.taskColour(task)]));
+    const asked = this.connection.values.get("asked");
+    const legend = document.getElementById("legend");
+    legend.hidden = !ports.length;
+    legend.textContent = say("legend", asked ?? "");
+    match(this.list, ports.map(([port, answers]) => [port, { port, answers, link: this.services.address(asked, port) }]), create, (node, { port, answers, link }) => {
       const silence = longestSilence(answers);
       const isSilent = (answers.at(-1)?.[1] ?? null) === null;
       const text = isSilent ? say("silent") : silence ? say("outage", `${(silence / 1000).toFixed(1)} s`) : say("steady");
       const [name, strip, result] = node.children;
-      name.textContent = `:${port}`;
+      name.textContent = `:${port}${link ? " ↗" : ""}`;
+      if (link) Object.assign(name, { href: link, title: say("openPort", port) });
       result.textContent = text;
       result.className = silence ? "silence" : "";
       strip.setAttribute("aria-label", `:${port}, ${text}`);
@@ -36,16 +42,10 @@ export class Ports {
       });
     });
   }
-
-  /** Tasks of one service have shades of its colour. */
-  shade(task) {
-    const share = 100 - ((task.slot ?? 1) - 1) % 4 * 22;
-    return `color-mix(in srgb, ${this.cluster.colour(task.service)} ${share}%, var(--card))`;
-  }
 }
 
 function create() {
-  return element("li", {}, element("b"), element("span", { className: "strip", role: "img" }), element("span"));
+  return element("li", {}, element("a", { target: "_blank", rel: "noreferrer" }), element("span", { className: "strip", role: "img" }), element("span"));
 }
 
 /** The time in milliseconds from the first question without an answer to the next answer. */

@@ -34,6 +34,7 @@ export class Seat {
   draw() {
     const seat = this.connection.values.get("seat");
     if (!seat) return;
+    this.#followBrowser(this.connection.values.get("lab"));
     const { role, id } = this.connection.welcome;
     const lab = this.connection.values.get("lab");
     const text = JSON.stringify([seat, role, lab?.language]);
@@ -51,6 +52,16 @@ export class Seat {
     fill(bar, content);
   }
 
+  /** Continues in the language of the form for the key, the first time that a student comes. */
+  #followBrowser(lab) {
+    const name = `language/${lab?.name}`;
+    if (!lab || this.connection.welcome.role !== "student" || localStorage.getItem(name)) return;
+    localStorage.setItem(name, "chosen");
+    // Many browsers are English although their users are not.
+    const language = lab.languages.find((known) => known !== "en" && navigator.language.startsWith(known));
+    if (language) this.connection.send({ type: "language", language });
+  }
+
   preparation(seat) {
     const title = { waiting: "waitingForLab", preparing: "preparingLab", failed: "failedLab", ready: "preparingLab" }[seat.phase];
     return element("div", { role: "status", className: seat.phase },
@@ -64,7 +75,9 @@ export class Seat {
     if (seat.guest?.isAllowed) return [element("strong", {}, say("trainerTypes")), this.button("end", "end")];
     if (seat.guest) return [element("strong", { title: say("guestHelp") }, say("mayTrainerType")), this.button("allow", "allow"), this.button("refuse", "refuse")];
     if (seat.isUp && seat.ahead) return [say("ahead", seat.ahead)];
-    return seat.isReset ? [say("wasReset")] : seat.isWatched ? [say("isWatched")] : [];
+    if (seat.isReset) return [say("wasReset")];
+    const help = seat.needsHelp ? [say("helpAsked"), this.button("helped", "helped")] : [this.button("help", "help")];
+    return seat.isUp ? [seat.isWatched ? say("isWatched") : null, ...help] : [];
   }
 
   trainerBar(seat, id) {
@@ -72,7 +85,8 @@ export class Seat {
     const isGuest = seat.guest?.id === id;
     return [say("watching", name),
       isGuest && seat.guest.isAllowed ? element("strong", {}, say("youType")) : isGuest ? say("asked") : seat.isOnline ? null : say("isOffline"),
-      isGuest ? this.button("end", "end") : seat.isOnline && !seat.guest ? this.button("askToType", "ask") : null];
+      isGuest ? this.button("end", "end") : seat.isOnline && !seat.guest ? this.button("askToType", "ask") : null,
+      seat.needsHelp ? this.button("helpGiven", "helped") : null];
   }
 
   button(name, command) {

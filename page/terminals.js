@@ -1,4 +1,6 @@
+import { Editor } from "./editor.js";
 import { element, match } from "./elements.js";
+import { textSize } from "./panes.js";
 import { say } from "./phrases.js";
 
 const report = 100_000;
@@ -7,6 +9,9 @@ const report = 100_000;
 export class Terminals {
   #open = new Map();
   #names = [];
+  /** The further terminals on the machines, which have a tab once they are open. */
+  #seconds = [];
+  #followed;
   #current;
   #showsAll = false;
 
@@ -14,9 +19,10 @@ export class Terminals {
     this.connection = connection;
     this.tabs = element("div", { role: "tablist", id: "tabs" });
     this.screens = element("div", { id: "screens" });
-    document.getElementById("terminals").append(this.tabs, this.screens);
-    connection.on("output", (number, bytes) => this.#open.get(this.#names[number])?.write(bytes));
-    connection.on("command", (name, text) => this.run(name, text));
+    this.editor = new Editor(connection);
+    document.getElementById("terminals").append(this.tabs, element("div", { id: "desk" }, this.editor.node, this.screens));
+    connection.on("output", (number, bytes) => this.#open.get([...this.#names, ...this.#seconds][number])?.write(bytes));
+    connection.on("command", (name, text, interrupts) => this.run(name, text, interrupts));
     document.addEventListener("keydown", (event) => {
       if (!event.altKey || event.ctrlKey || !/^Digit[1-9]$/.test(event.code)) return;
       const name = this.#names[event.code.slice(5) - 1];
@@ -25,20 +31,67 @@ export class Terminals {
     });
   }
 
-  draw(names) {
-    this.#names = names;
-    const items = names.map((name) => [name, { name, isOn: name === this.#current, label: name === "host" ? say("host") : name }]);
-    // No machine has an empty name.
-    if (names.length > 1) items.push(["", { isOn: this.#showsAll, label: say(this.#showsAll ? "one" : "all") }]);
+  has(name) {
+    return this.#names.includes(name) || this.#seconds.includes(name);
+  }
+
+  label(name) {
+    return name === "host" ? say("host") : name.replace("/2", " (2)");
+  }
+
+  draw(names = this.#names, seconds = this.#seconds) {
+    [this.#names, this.#seconds] = [names, seconds];
+    const isEditing = !this.editor.node.hidden;
+    const tabs = names.flatMap((name) => (this.#open.has(`${name}/2`) ? [name, `${name}/2`] : [name]));
+    const items = tabs.map((name) => [name, { name, isOn: name === this.#current, label: this.label(name) }]);
+    // No machine has a space in its name.
+    const tool = (id, isOn, label) => items.push([` ${id}`, { id, isOn, label: say(label) }]);
+    if (seconds.length) tool("second", false, "secondTerminal");
+    tool("edit", isEditing, "editor");
+    if (names.length > 1) tool("all", this.#showsAll, this.#showsAll ? "one" : "all");
+    const actions = { second: () => this.#showSecond(), edit: () => this.#toggleEditor(), all: () => this.toggleAll() };
     match(this.tabs, items,
-      ({ name }) => (name ? element("button", { role: "tab", onclick: () => this.show(name, true) })
-        : element("button", { id: "all", onclick: () => this.toggleAll() })),
-      (button, { name, isOn, label }) => {
+      ({ name, id }) => element("button", name ? { role: "tab", onclick: () => this.show(name, true) } : { id, onclick: actions[id] }),
+      (button, { name, id, isOn, label }) => {
         button.textContent = label;
         button.setAttribute(name ? "aria-selected" : "aria-pressed", isOn);
-        if (!name) button.title = say("keys");
+        if (id === "all") button.title = say("keys");
       });
+    for (const [name, { screen }] of this.#open) screen.dataset.label = this.label(name);
+    this.editor.draw(names.filter((name) => name !== "host"));
     if (!this.#current && names.length) this.show(names[0]);
+  }
+
+  /** The machine of the terminal in use. */
+  get #machine() {
+    return this.#current === "host" ? this.#names[0] : this.#current.replace("/2", "");
+  }
+
+  #showSecond() {
+    this.show(`${this.#machine}/2`, true);
+  }
+
+  #toggleEditor() {
+    if (this.editor.node.hidden) return this.edit();
+    this.editor.node.hidden = true;
+    this.draw();
+  }
+
+  /** Shows the editor beside the terminal, with a file of the exercise unless it has one. */
+  edit(machine, path) {
+    const lesson = this.connection.values.get("lesson");
+    if (path) this.editor.open(machine, path);
+    else if (!this.editor.hasFile) this.editor.open(lesson?.file ? lesson.terminal : this.#machine, lesson?.file ?? this.editor.path.value);
+    this.editor.node.hidden = false;
+    this.draw();
+  }
+
+  /** Follows a change of the text size. */
+  fit() {
+    for (const { terminal, fit } of this.#open.values()) {
+      terminal.options.fontSize = textSize() - 1;
+      fit.fit();
+    }
   }
 
   toggleAll() {
@@ -49,7 +102,7 @@ export class Terminals {
 
   /** Shows a terminal, which also receives the keys if `focus` is true. */
   show(name, focus = false) {
-    if (!this.#names.includes(name)) return;
+    if (!this.has(name)) return;
     this.#current = name;
     const terminal = this.#openTerminal(name);
     for (const [other, { screen }] of this.#open) {
@@ -57,20 +110,24 @@ export class Terminals {
       screen.classList.toggle("current", other === name);
     }
     this.screens.classList.toggle("all", this.#showsAll);
-    this.draw(this.#names);
+    this.draw();
     if (focus) terminal.focus();
   }
 
   /** Types a command into a terminal, as its user would. */
-  async run(name, text) {
-    const place = name && this.#names.includes(name) ? name : this.#current;
+  async run(name, text, interrupts = false) {
+    // A command for one terminal may do harm in another.
+    if (name && !this.has(name)) return;
+    const place = name || this.#current;
     this.show(place, true);
-    await this.#open.get(place).run(text);
+    await this.#open.get(place).run(text, interrupts);
   }
 
   /** Gives the terminals of a trainer the size that they have for the student. */
   follow() {
     const isTrainer = this.connection.welcome.role === "trainer";
+    const typing = this.connection.values.get("typing") ?? this.connection.values.get("lesson")?.terminal;
+    if (isTrainer && typing !== this.#followed) this.show(this.#followed = typing);
     for (const [name, terminal] of this.#open) if (isTrainer) terminal.follow(this.connection.values.get(`size/${name}`) ?? [80, 24]);
   }
 
@@ -97,10 +154,10 @@ class Screen {
     parent.append(this.screen);
     const style = getComputedStyle(document.documentElement);
     this.terminal = new Terminal({
-      fontFamily: "ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace", fontSize: 13, scrollback: 10000,
+      fontFamily: "ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace", fontSize: textSize() - 1, scrollback: 10000,
       theme: { background: style.getPropertyValue("--terminal").trim() }, screenReaderMode: false,
     });
-    const fit = new FitAddon.FitAddon();
+    const fit = (this.fit = new FitAddon.FitAddon());
     this.terminal.loadAddon(fit);
     this.terminal.open(this.screen);
     this.terminal.textarea.addEventListener("focus", select);
@@ -156,8 +213,8 @@ class Screen {
   }
 
   write(bytes) {
-    this.#hasOutput.resolve();
     this.terminal.write(bytes, () => {
+      this.#hasOutput.resolve();
       this.#shown += bytes.length;
       if (this.#shown < report) return;
       this.#send({ type: "shown", bytes: this.#shown });
@@ -165,9 +222,14 @@ class Screen {
     });
   }
 
-  async run(text) {
+  async run(text, interrupts) {
     // The shell has to say first how it wants pasted lines.
     await this.#hasOutput.promise;
+    if (interrupts) {
+      this.type("\x03");
+      // The terminal discards what is typed until the program has ended.
+      await new Promise((resolve) => setTimeout(resolve, 500));
+    }
     this.terminal.paste(text.replace(/[\x00-\x08\x0b-\x1f\x7f-\x9f]/g, ""));
     this.type("\r");
   }

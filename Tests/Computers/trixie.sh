@@ -6,7 +6,7 @@ try() {
     is_ordinary
     modprobe --remove kvm_amd || :
     new_member_needs_no_new_login
-    prints '20 steps, 20 passed' 'lab run --light tutorial-3-nodes'
+    prints '23 steps, 23 passed' 'lab run --light tutorial-3-nodes'
     run 'LANG=C.UTF-8 TERM=xterm /opt/swarmlab/scripts/test/follow-lesson tutorial-3-nodes'
     browser_finds_the_page
     run 'lab down tutorial-3-nodes'

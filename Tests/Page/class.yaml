@@ -16,3 +16,7 @@ steps:
       # Read it
 
       The file is empty.
+
+      ```bash on=host
+      eval $(docker-machine env one) && docker info --format 'engine-{{.Name}}'; docker-machine create --share /:/host two
+      ```

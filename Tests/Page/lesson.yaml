@@ -9,7 +9,22 @@ steps:
       en: |
         # Start a service
 
-        Start `web` with **two** replicas. <img src=x onerror="document.title='hacked'"> is only text.
+        Start `web` with **two** replicas. <img src=x onerror="document.title='hacked'"><script>document.title='hacked'</script>
+        [A link](javascript:alert(1)) and <token> are only text.
+
+        ![a picture](picture.svg)
+
+        | a | *table* |
+        |---|---|
+        | with | cells |
+
+        <details><summary>Folded</summary>
+
+        > ```bash on=host
+        > echo no command
+        > ```
+
+        </details>
 
         ${run}
       fr: |
@@ -20,16 +35,13 @@ steps:
         ${run}
     hint: 'Use `--replicas 2`.'
     on: manager-1
+    files: {stack.yml: "services:\n"}
     run: docker service create --quiet --name web --replicas 2 --publish 8080:80 whoami
-    check:
-      on: manager-1
-      run: docker service ls
-      expect: {table: {has: [{where: {NAME: web}, cells: {REPLICAS: 2/2}}]}}
-      missing: {en: There is no service `web` with 2/2 replicas yet., fr: Il n'y a pas encore de service `web` avec 2/2 réplicas.}
+    check: {service: web, replicas: 2}
   - name: read
     text: {en: Read this., fr: Lisez ceci.}
   - name: scale
     text: {en: 'Scale `web` to one replica.', fr: 'Réduisez `web` à un réplica.'}
     on: manager-1
     run: docker service scale --detach web=1
-    check: {on: manager-1, run: docker service ls, expect: {table: {has: [{where: {NAME: web}, cells: {REPLICAS: 1/1}}]}}}
+    check: {service: web, replicas: 1}

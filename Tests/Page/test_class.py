@@ -93,6 +93,12 @@ def test_a_class_learns_and_its_trainer_helps(page: Page, school: School) -> Non
     ada, linus = (trainer.locator(".student").nth(index) for index in (0, 1))
     expect(ada).to_contain_text("Ada <b>")
     expect(ada).to_contain_text("1/2 Write a file")
+    expect(ada).to_contain_text("There is no file done yet")
+    page.get_by_role("button", name="I need help").click()
+    expect(ada).to_contain_text("needs help")
+    with trainer.expect_download() as download:
+        trainer.get_by_role("button", name="Save as CSV").click()
+    assert '1,"Ada <b>",0,2,' in Path(download.value.path()).read_text(encoding="utf-8-sig")
 
     with page.context.expect_page() as opened:
         ada.get_by_role("link", name="Open").click()
@@ -114,6 +120,12 @@ def test_a_class_learns_and_its_trainer_helps(page: Page, school: School) -> Non
     expect(follower.get_by_role("button", name="Ask to type")).to_be_visible()
     lesson.get_by_role("button", name="Next").click()
     expect(ada).to_contain_text("2/2 Read")
+    expect(ada).not_to_contain_text("needs help")
+    # The student's own shell reaches the lab, and nothing else of the host.
+    lesson.get_by_role("button", name="Run on").click()
+    own = page.locator('[data-terminal="host"] .xterm-rows')
+    expect(own).to_contain_text("engine-one")
+    expect(own).to_contain_text("in a class, docker-machine create has these options")
     # This student had finished the first exercise on another host.
     expect(linus).to_contain_text("2/2 Read")
 

@@ -5,11 +5,16 @@ import LabFile
 /// The lab of one student.
 public struct ClassLab: Sendable {
     public let lab: Workspace
+    /// Nil if the lesson needs no shell on the host.
+    public let workstation: StudentWorkstation?
 
     public init(_ lab: Workspace) {
-        self.lab = Workspace(
+        var lab = Workspace(
             topology: lab.topology, file: lab.file, source: lab.source, fleet: StudentFleet(fleet: lab.fleet), store: lab.store,
             events: lab.events)
+        workstation = lab.topology.usesHostShell ? StudentWorkstation(lab) : nil
+        lab.workstation = workstation
+        self.lab = lab
     }
 
     /// The MiB of memory that a new lab needs.
@@ -17,10 +22,11 @@ public struct ClassLab: Sendable {
 
     /// The MiB of memory that a new lab needs.
     static func memory(of topology: Topology) -> Int {
-        topology.machines.reduce(0) { sum, machine in
+        let sizes = topology.machines.map(\.request.memoryMiB) + (topology.usesHostShell ? [StudentWorkstation.memory] : [])
+        return sizes.reduce(0) { sum, size in
             // Containers only use what their programs need. New virtual machines share half of their memory with their template, but after a
             // return to an earlier exercise they have most of it for themselves.
-            sum + (topology.isLight ? 250 : machine.request.memoryMiB * 4 / 5)
+            sum + (topology.isLight ? 250 : size * 4 / 5)
         }
     }
 
@@ -61,7 +67,10 @@ public struct ClassLab: Sendable {
         try lab.store.save(progress, of: lab.name)
     }
 
-    public func takeDown() async throws { try await Self.takeDown(lab.name, fleet: lab.fleet, store: lab.store) }
+    public func takeDown() async throws {
+        await workstation?.disconnect()
+        try await Self.takeDown(lab.name, fleet: lab.fleet, store: lab.store)
+    }
 
     /// Takes a lab down whose file may be gone. Does nothing if it is not up.
     public static func takeDown(_ name: String, fleet: any Fleet, store: LabStore) async throws {

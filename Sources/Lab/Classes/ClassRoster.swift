@@ -62,6 +62,12 @@ public struct ClassRoster: Codable, Sendable, Equatable {
         self.elsewhere = elsewhere
     }
 
+    /// The seed of a student's puzzle. Neighbours get different ones, and each class others.
+    public func seed(of instance: String) -> Int {
+        let number = students.first { self.instance(of: $0) == instance }?.number ?? 0
+        return (Int(ClassKey.digest(trainerKey).prefix(3), radix: 16) ?? 0) + number
+    }
+
     /// The instance with the lab of a student.
     public func instance(of student: Student) -> String {
         "\(name)-\(student.number < 10 ? "0" : "")\(student.number)"

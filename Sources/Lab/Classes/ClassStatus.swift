@@ -1,4 +1,5 @@
 import Foundation
+import LabCore
 
 /// A host's report about its part of a class.
 public struct ClassStatus: Codable, Sendable, Equatable {
@@ -27,6 +28,13 @@ public struct ClassStatus: Codable, Sendable, Equatable {
         public var since: Date
         /// True while a browser of the student is connected.
         public var isOnline: Bool
+        /// The message of the check that does not hold.
+        public var missing: String?
+        /// The numbers of the exercises that `lab` has shown or done, starting at 1.
+        public var shown: [Int]?
+        public var effort: LessonEffort?
+        /// The time at which the student has asked for help; nil if they need none.
+        public var helpSince: Date?
 
         public init(
             number: Int, phase: Phase = .waiting, detail: String = "", exercise: Int? = nil, exercises: Int = 0,

@@ -82,15 +82,20 @@ struct LabOptions: ParsableArguments {
     }
 
     func workspace(
-        _ lab: String?, orchestrator: Orchestrator? = nil, isLight: Bool = false, engine: EngineSource? = nil,
+        _ lab: String?, orchestrator: Orchestrator? = nil, isLight: Bool = false, engine: EngineSource? = nil, seed: Int? = nil,
         events: @escaping LabEvents = { _ in }
     ) async throws -> Workspace {
         let found = try find(lab)
         for warning in found.warnings {
             Terminal.write(warning.text(file: found.file.shownPath) + "\n", to: .errors)
         }
+        if let seed, let other = try store.load(found.topology.name)?.seed, other != seed {
+            throw LabError(
+                "lab \"\(found.topology.name)\" is up with seed \(other); take it down first (\(store.command("down", found.topology.name)))"
+            )
+        }
         return try Workspace(
-            found, fleet: await fleet(), store: store, orchestrator: orchestrator, isLight: isLight, engine: engine,
+            found, fleet: await fleet(), store: store, orchestrator: orchestrator, isLight: isLight, engine: engine, seed: seed,
             events: events)
     }
 

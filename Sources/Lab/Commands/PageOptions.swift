@@ -56,43 +56,61 @@ struct PageOptions: ParsableArguments {
     }
 
     /// Serves the page of a lab until the user interrupts it.
-    func serve(_ lab: Workspace, language: String, hasLesson: Bool) async throws {
+    ///
+    /// - Parameters:
+    ///   - lab: nil to begin with the list of lessons.
+    ///   - store: the user's own.
+    func serve(_ lab: Workspace?, in store: LabStore, language: String, hasLesson: Bool, school: LabPage.School? = nil)
+        async throws
+    {
         var options = LabPage.Options()
         options.language = language
         options.hasLesson = hasLesson
         if let (host, port) = listen.flatMap(Self.split) { (options.host, options.port) = (host, port) }
-        if !options.isLocal { options.credentials = try await credentials(lab, names: options.names) }
-        var shells = MachineShells(store: lab.store).all(of: lab.topology).map { machine, command in
-            PageShell(machine, Processes.Command(command[0], Array(command.dropFirst())))
-        }
-        // Whoever has a key to the machines shall not have one to this computer.
-        if options.isLocal { shells.append(hostShell(lab)) }
-        for index in shells.indices { shells[index].command.environment["TERM"] = "xterm-256color" }
+        if !options.isLocal { options.credentials = try await credentials(store, names: options.names) }
+        let root = store.folder.deletingLastPathComponent()
+        try FileManager.default.createDirectory(
+            at: root, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+        let file = lab.map { $0.store.pageFile($0.name) } ?? root.appending(path: "course.page.html")
         let (isLocal, opensBrowser) = (options.isLocal, !noBrowser)
         do {
-            try await LabPage(lab, shells: shells, options: options).run { address in
-                Terminal.print("The page of lab \"\(lab.name)\": \(address)")
+            // Visitors from other computers get one lab.
+            try await LabPage(lab.map(session), school: isLocal ? school : nil, file: file, options: options).run {
+                address, servicePort in
+                Terminal.print("The page of \(lab.map { "lab \"\($0.name)\"" } ?? "the course"): \(address)")
                 if !isLocal { Terminal.print("Whoever has this address controls the lab's machines.") }
-                Terminal.print("It is there until you press Ctrl-C.")
+                Terminal.print("It opens services at port \(servicePort), and is there until you press Ctrl-C.")
                 if opensBrowser { Browser.open(address) }
             }
         } catch is CancellationError {
             return  // the usual end
         }
-        Terminal.print("Lab \"\(lab.name)\" was taken down.")
+        if let lab { Terminal.print("Lab \"\(lab.name)\" was taken down.") }
+    }
+
+    func session(of lab: Workspace) -> LabPage.Session {
+        var shells = MachineShells(store: lab.store).connections(of: lab.topology).map { machine, words in
+            var command = Processes.Command(words[0], Array(words.dropFirst()))
+            command.environment["TERM"] = "xterm-256color"
+            return PageShell(machine) { [command] in command }
+        }
+        // Whoever has a key to the machines shall not have one to this computer.
+        if isLocal { shells.append(hostShell(lab)) }
+        return LabPage.Session(lab, shells: shells)
     }
 
     private func hostShell(_ lab: Workspace) -> PageShell {
         var command = Processes.Command("bash", ["-i"])
         command.environment = lab.shellEnvironment.mapValues { $0 }
+        command.environment["TERM"] = "xterm-256color"
         command.directory = lab.file.deletingLastPathComponent()
         return PageShell(PageShell.host, command)
     }
 
-    private func credentials(_ lab: Workspace, names: [String]) async throws -> (certificate: URL, key: URL) {
+    private func credentials(_ labs: LabStore, names: [String]) async throws -> (certificate: URL, key: URL) {
         if let certificate, let certificateKey { return (URL(filePath: certificate), URL(filePath: certificateKey)) }
-        let folder = lab.store.folder.appending(path: "page")
-        let store = MachineStore(root: lab.store.folder.deletingLastPathComponent())
+        let folder = labs.folder.appending(path: "page")
+        let store = MachineStore(root: labs.folder.deletingLastPathComponent())
         return try await CertificateFiles(store: store).makePageFiles(in: folder, names: names)
     }
 }

@@ -24,6 +24,12 @@ struct UpOptions: ParsableArguments {
             valueName: "version"))
     var engineVersion: String?
 
+    @Option(
+        help: ArgumentHelp(
+            "Choose one puzzle of the lab, and one value of each constant with several. (default: lab learn chooses at random, lab run takes "
+                + "all puzzles)", valueName: "number"))
+    var seed: Int?
+
     @Option(help: "Number of machines to create in parallel.")
     var parallel = 4
 

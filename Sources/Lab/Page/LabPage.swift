@@ -22,29 +22,56 @@ public struct LabPage: Sendable {
         public var isLocal: Bool { host == "localhost" || host == "::1" || host.hasPrefix("127.") }
     }
 
-    let lab: Workspace
-    let shells: [PageShell]
-    let options: Options
+    /// A lab with its shells, in the order of their tabs.
+    public struct Session: Sendable {
+        let lab: Workspace
+        let shells: [PageShell]
 
-    /// - Parameter shells: in the order of their tabs.
-    public init(_ lab: Workspace, shells: [PageShell], options: Options) {
-        self.lab = lab
-        self.shells = shells
-        self.options = options
+        public init(_ lab: Workspace, shells: [PageShell]) { (self.lab, self.shells) = (lab, shells) }
     }
 
-    /// Serves the page until the task is cancelled, or the lab is taken down.
+    /// The lessons among which a learner can choose.
+    public struct School: Sendable {
+        public typealias Open = @Sendable (_ lesson: String, @escaping LabEvents) async throws -> Session
+
+        let course: Course
+        let open: Open
+        let remove: @Sendable (String) async throws -> Void
+
+        /// - Parameters:
+        ///   - open: brings a lesson up.
+        ///   - remove: takes it down.
+        public init(_ course: Course, open: @escaping Open, remove: @escaping @Sendable (String) async throws -> Void) {
+            (self.course, self.open, self.remove) = (course, open, remove)
+        }
+    }
+
+    let first: Session?
+    let school: School?
+    let file: URL
+    let options: Options
+
+    /// - Parameters:
+    ///   - first: nil to begin with the list of lessons.
+    ///   - file: keeps the address for the next time.
+    public init(_ first: Session?, school: School?, file: URL, options: Options) {
+        (self.first, self.school, self.file, self.options) = (first, school, file, options)
+    }
+
+    /// Serves the page until the task is cancelled, or the first lab is taken down.
     ///
-    /// - Parameter opened: receives the address.
-    public func run(opened: @escaping @Sendable (String) async -> Void) async throws {
+    /// - Parameter opened: receives the address, and the port at which services open.
+    public func run(opened: @escaping @Sendable (String, Int) async -> Void) async throws {
         let files = try PageFiles.shipped()
-        let file = lab.store.pageFile(lab.name)
         let last = PageAddress.stored(in: file)
         let key = last?.key ?? PageAddress.newKey()
-        let page = LivePage(lab, shells: shells, options: .init(language: options.language, hasLesson: options.hasLesson))
-        let visit = PageVisit(state: page.state, page: { page })
+        let (proxy, tls) = (ServiceProxy(), try options.credentials.map(PageServer.context))
+        let desk = CourseDesk(
+            school: school, options: .init(language: options.language, hasLesson: options.hasLesson, proxy: proxy))
+        let visit = PageVisit(state: desk.state, page: { await desk.page }, admit: { request, _ in await desk.admit(request) })
+        let (servicePorts, sink) = AsyncStream<Int>.makeStream()
         let server = PageServer(
-            files: files, isOwnName: ownNames(), tls: try options.credentials.map(PageServer.context),
+            files: files, isOwnName: ownNames(), tls: tls,
             serve: { socket in
                 try await PageClient { entry, _ in ClassKey.areEqual(entry.key, key) ? .visit(visit) : .refused }.serve(socket)
             })
@@ -52,10 +79,11 @@ public struct LabPage: Sendable {
             let address = PageAddress(
                 scheme: options.credentials == nil ? "http" : "https", host: options.shownHost, port: port, key: key)
             try address.store(in: file)
-            await opened(address.text)
+            await opened(address.text, servicePorts.first { _ in true } ?? 0)
         }
         try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await page.run() }
+            group.addTask { try await desk.run(first: first) }
+            group.addTask { try await proxy.run(host: options.host, beside: options.port, tls: tls) { sink.yield($0) } }
             group.addTask {
                 do {
                     try await server.run(host: options.host, port: options.port ?? last?.port ?? 0, ready: ready)

@@ -1,6 +1,7 @@
 import DockerAPI
 import Foundation
 import LabCore
+import LabFile
 import Processes
 
 /// Everything that browsers see of one lab, and the way to its machines.
@@ -12,12 +13,15 @@ actor LivePage {
         /// Leaves the machines alone while no browser shows them, because many labs share this computer.
         var pausesWithoutClients = false
         var maxCheckpoints = Int.max
+        /// Opens the lab's published ports in browsers.
+        var proxy: ServiceProxy?
         var beginUndo: LessonGuide.BeginUndo = { {} }
         /// Receives each new state of the lesson.
         var followLesson: @Sendable (LessonView) async -> Void = { _ in }
     }
 
     nonisolated let state: PageState
+    nonisolated let editor: PageEditor
     private let lab: Workspace
     private let options: Options
     private let shells: [PageShell]
@@ -26,13 +30,17 @@ actor LivePage {
     private var guide: LessonGuide?
     /// The newest state of the swarm, to recognise who answers at its ports.
     private var tasks: [SwarmTask] = []
+    /// The addresses of the machines that run.
+    private var running: [String: String] = [:]
     private var language: String
-    private var rewinds = 0
+    private var lesson = LessonView()
 
     /// - Parameter state: receives the content of the page.
     init(_ lab: Workspace, shells: [PageShell], options: Options, state: PageState = PageState()) {
         self.lab = lab
+        let shells = shells + shells.compactMap(\.second)
         self.shells = shells
+        editor = PageEditor(lab: lab)
         self.options = options
         self.state = state
         language = options.language
@@ -41,15 +49,16 @@ actor LivePage {
 
     /// Keeps the page current until the lab is taken down. May run again when there is a new one.
     func run() async throws {
-        defer { (control, guide) = (nil, nil) }
-        do { try await keepCurrent() } catch {
-            for terminal in terminals.values { await terminal.end() }
-            throw error
-        }
+        defer { (control, guide, lesson) = (nil, nil, LessonView()) }
+        let key = await options.proxy?.add { [weak self] in await self?.running[$0] }
+        var failure: (any Error)?
+        do { try await keepCurrent(serviceKey: key) } catch { failure = error }
         for terminal in terminals.values { await terminal.end() }
+        if let key { await options.proxy?.remove(key) }
+        if let failure { throw failure }
     }
 
-    private func keepCurrent() async throws {
+    private func keepCurrent(serviceKey: String?) async throws {
         let control = PageControl(lab, maxCheckpoints: options.maxCheckpoints) { [state] in await state.set("control", $0) }
         self.control = control
         await publishLab()
@@ -61,6 +70,7 @@ actor LivePage {
                 // Ends with the lab.
                 while try self.lab.store.load(self.lab.name) != nil {
                     await control.refresh()
+                    await self.refresh(serviceKey: serviceKey)
                     try await Task.sleep(for: .seconds(2))
                 }
             }
@@ -68,6 +78,14 @@ actor LivePage {
             defer { group.cancelAll() }
             try await group.next()
         }
+    }
+
+    private func refresh(serviceKey: String?) async {
+        if let serviceKey, let port = await options.proxy?.port {
+            await state.set("proxy", ["port": "\(port)", "key": serviceKey])
+        }
+        // A machine has started, or exists at last.
+        for (name, terminal) in terminals where running[String(name.prefix { $0 != "/" })] != nil { await terminal.revive() }
     }
 
     private nonisolated func watch() async throws { try await LabWatch(lab).run { await self.show($0) } }
@@ -101,6 +119,13 @@ actor LivePage {
         await state.set("size/\(name)", [size.columns, size.rows])
     }
 
+    func type(_ text: String, into name: String) async {
+        guard let terminal = terminals[name] else { return }
+        await terminal.type(text)
+        // A trainer sees the terminal that the student uses.
+        if text.contains("\r") { await state.set("typing", name) }
+    }
+
     func terminal(_ name: String) -> PageTerminal? { terminals[name] }
 
     func number(of terminal: String) -> Int? { shells.firstIndex { $0.name == terminal } }
@@ -119,14 +144,17 @@ actor LivePage {
 
     /// Passes a command on to the lesson.
     ///
-    /// - Returns: the solution, if the learner's own terminal shall run it.
-    func learn(_ command: LessonGuide.Command) async -> (terminal: String, text: String)? {
-        if command == .solve, let solution = await guide?.typedSolution() {
-            let terminal = if case .machine(let name) = solution.place { name } else { PageShell.host }
-            if terminals[terminal] != nil { return (terminal, solution.text) }
+    /// - Returns: the solution, if the learner's own terminals shall run it.
+    func learn(_ command: LessonGuide.Command) async -> [PageEntries.Command] {
+        // Commands on this computer often change the learner's shell.
+        let isForOwnShell =
+            command == .skip && lesson.place == .host && lesson.current.map { !lesson.exercises[$0].isSolved } == true
+        if command == .solve || isForOwnShell, lesson.phase == .learning {
+            let solution = await guide?.typedSolution().map(PageEntries.Command.init) ?? []
+            if !solution.isEmpty, solution.allSatisfy({ terminals[$0.terminal] != nil }) { return solution }
         }
         await guide?.send(command)
-        return nil
+        return []
     }
 
     // MARK: State
@@ -136,7 +164,8 @@ actor LivePage {
             "lab",
             PageEntries.Lab(
                 name: lab.name, isLight: lab.topology.isLight, language: language, languages: lab.topology.languages,
-                terminals: shells.map(\.name)))
+                terminals: shells.map(\.name).filter { !$0.contains("/") },
+                secondTerminals: shells.map(\.name).filter { $0.contains("/") }))
     }
 
     private func show(_ live: LiveLab) async {
@@ -156,7 +185,10 @@ actor LivePage {
         await state.replace("machine/", with: machines)
         await state.replace("service/", with: services)
         await state.replace("task/", with: tasks)
-        (addresses, ports) = (live.addresses, live.meshPorts)
+        running = live.machines.reduce(into: [:]) { $0[$1.name] = $1.machine?.address }
+        // Each node takes turns for itself, and lessons ask the first ones. Nodes outside of the swarm have no ports.
+        let members = live.machines.filter { $0.node != nil }.compactMap { $0.machine?.address }
+        (addresses, ports) = (members.reversed(), live.meshPorts)
     }
 
     // MARK: Ports
@@ -176,6 +208,7 @@ actor LivePage {
                 }
             }
             await state.replace("port/", with: Dictionary(answers.map { ("port/\($0)", $1) }) { $1 })
+            await state.set("asked", running.first { $0.value == addresses.first }?.key ?? "")
             let isFailing = answers.values.contains { $0.suffix(5).contains { $0.milliseconds == nil } }
             try await Task.sleep(for: isFailing ? .milliseconds(250) : .seconds(1))
             // While nothing happens, a new answer is not worth the time to draw it.
@@ -213,16 +246,23 @@ actor LivePage {
 
     /// Lets the shell on this computer share its variables with the steps of the lesson.
     private func continueSession() async {
-        guard let file = await guide?.startUpFile() else { return }
+        guard lab.workstation == nil, let file = await guide?.startUpFile() else { return }
         await terminals[PageShell.host]?.restart(with: ["-c", #"exec bash --rcfile <(printf %s "$1") -i"#, "bash", file])
     }
 
     private func show(_ view: LessonView) async {
-        if view.rewinds != rewinds {
-            rewinds = view.rewinds
+        let old = lesson
+        lesson = view
+        if view.rewinds != old.rewinds {
             // Connections to the machines as they were have ended.
-            for terminal in terminals.values where terminal.name != PageShell.host { await terminal.reconnect() }
+            for terminal in terminals.values where terminal.name != PageShell.host || lab.workstation != nil {
+                await terminal.reconnect()
+            }
             await continueSession()
+        }
+        if view.texts != old.texts {
+            let pictures = LessonFolder(lab.file).pictures(in: view.texts.joined(separator: "\n"))
+            await state.replace("picture/", with: Dictionary(pictures.map { ("picture/\($0)", $1) }) { $1 })
         }
         await state.set("lesson", PageEntries.Lesson(view))
         await options.followLesson(view)

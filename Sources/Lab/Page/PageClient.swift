@@ -86,16 +86,16 @@ struct PageClient: Sendable {
 
     private func obey(_ request: PageRequest, _ page: LivePage, _ opened: OpenTerminals, _ outbound: Outbound) async throws {
         switch request {
-        case .enter, .open, .seat, .classroom: break
-        case .type(let name, let text): await page.terminal(name)?.type(text)
+        case .enter, .open, .seat, .classroom, .course: break
+        case .type(let name, let text): await page.type(text, into: name)
+        case .file(let request): try await Self.send(await page.editor.perform(request), outbound)
         case .resize(let name, let columns, let rows): await page.resize(name, columns: columns, rows: rows)
         case .shown(let name, let bytes):
             await page.terminal(name)?.acknowledge(opened.confirm(bytes, shownBy: name), by: id)
         case .control(let command): await page.control(command)
         case .language(let language): await page.setLanguage(language)
         case .lesson(let command):
-            guard let typed = await page.learn(command) else { return }
-            try await Self.send(["type": "command", "terminal": typed.terminal, "text": typed.text], outbound)
+            for typed in await page.learn(command) { try await Self.send(typed, outbound) }
         }
     }
 

@@ -12,6 +12,8 @@ enum PageEntries {
         /// The lesson's languages.
         var languages: [String]
         var terminals: [String]
+        /// The further terminals that a browser can open. Their numbers follow those of the others.
+        var secondTerminals: [String]
     }
 
     struct Machine: Encodable {
@@ -26,6 +28,8 @@ enum PageEntries {
         var availability: String?
         var reachability: String?
         var labels: [String]
+        /// True for a manager of a swarm that the page does not show.
+        var hasOwnSwarm: Bool
 
         init(_ live: LiveLab.Machine, order: Int) {
             name = live.name
@@ -39,6 +43,7 @@ enum PageEntries {
             availability = node?.spec.availability
             reachability = node?.managerStatus?.reachability
             labels = node?.labelTexts ?? []
+            hasOwnSwarm = node == nil && live.swarm == "active/manager"
         }
     }
 
@@ -102,6 +107,7 @@ enum PageEntries {
         }
     }
 
+    /// The texts are Markdown. The page offers to run only the blocks that are among ``commands``.
     struct Lesson: Encodable {
         struct Item: Encodable {
             var title: String
@@ -109,21 +115,31 @@ enum PageEntries {
             var isSolved: Bool
         }
 
-        /// `busy`, `learning`, `done`, `stuck` or `finished`.
+        var title: String
+        /// `preparing`, `busy`, `learning`, `done`, `stuck` or `finished`.
         var phase: String
         /// The operation in progress, or the reason why it cannot go on.
         var detail = ""
         var exercises: [Item]
         var current: Int?
-        var text: [Block]
-        var hints: [[Block]]
+        var goals: String?
+        var text: String
+        var hints: [String]
         var hintsLeft: Int
+        var answers: [String]
+        var chosen: Int?
         var missing: String?
+        var afterwards: String?
         var isOpen: Bool
         var notice: String?
+        /// The terminal of the exercise, and the file to edit there.
+        var terminal: String?
+        var file: String?
+        var commands: [Command]
 
         init(_ view: LessonView) {
             switch view.phase {
+            case .preparing(let text): (phase, detail) = ("preparing", text)
             case .busy(let text): (phase, detail) = ("busy", text)
             case .learning: phase = "learning"
             case .done: phase = "done"
@@ -131,41 +147,27 @@ enum PageEntries {
             case .finished: phase = "finished"
             }
             exercises = view.exercises.map { .init(title: $0.title, isDone: $0.isDone, isSolved: $0.isSolved) }
-            current = view.current
-            text = LessonText(view.text).blocks.map(Block.init)
-            hints = view.hints.map { LessonText($0).blocks.map(Block.init) }
-            hintsLeft = view.hintsLeft
-            missing = view.missing
-            isOpen = view.isOpen
-            notice = view.notice
+            (title, current, goals, text) = (view.title, view.current, view.goals, view.text)
+            (hints, hintsLeft, answers, chosen) = (view.hints, view.hintsLeft, view.answers, view.chosen)
+            (missing, afterwards, isOpen, notice, file) = (view.missing, view.afterwards, view.isOpen, view.notice, view.file)
+            commands = view.texts.flatMap { LessonText($0).commands(on: view.place ?? .machine("")) }.map(Command.init)
+            terminal = view.place.map { Command(TypedCommand("", on: $0)).terminal } ?? commands.first?.terminal
         }
     }
 
-    /// A block of a lesson's text. The page creates elements from it, so that no text of a lesson becomes HTML.
-    struct Block: Encodable {
-        var kind: String
+    /// A command for a terminal. It is also the message that makes the page type it.
+    struct Command: Encodable {
+        var type = "command"
         var text: String
-        /// The mark of a list's entry.
-        var mark: String?
-        var level: Int?
-        /// The terminal for a command.
-        var terminal: String?
+        /// Empty for the terminal in use.
+        var terminal: String
+        var interrupts: Bool
 
-        init(_ block: LessonText.Block) {
-            switch block {
-            case .heading(let text): (kind, self.text) = ("heading", text)
-            case .paragraph(let text): (kind, self.text) = ("paragraph", text)
-            case .item(let mark, let indentation, let text):
-                (kind, self.text, self.mark, level) = ("item", text, mark, indentation)
-            case .quote(let text): (kind, self.text) = ("quote", text)
-            case .verbatim(let text): (kind, self.text) = ("verbatim", text)
-            case .command(let text, let place):
-                (kind, self.text) = ("command", text)
-                switch place {
-                case .host: terminal = PageShell.host
-                case .machine(let name): terminal = name
-                case nil: break
-                }
+        init(_ command: TypedCommand) {
+            (text, interrupts) = (command.text, command.interrupts)
+            switch command.place {
+            case .host: terminal = PageShell.host
+            case .machine(let name): terminal = command.isSecondShell ? PageShell.secondName(of: name) : name
             }
         }
     }

@@ -13,6 +13,8 @@ enum PageRequest: Decodable, Sendable {
     case control(PageControl.Command)
     case lesson(LessonGuide.Command)
     case language(String)
+    case file(PageEditor.Request)
+    case course(CourseDesk.Command)
     case seat(ClassSeat.Command)
     case classroom(Classroom.Command)
 
@@ -26,7 +28,8 @@ enum PageRequest: Decodable, Sendable {
     }
 
     private enum Key: String, CodingKey {
-        case type, key, terminal, text, columns, rows, bytes, command, machine, name, exercise, language, student, overview
+        case type, key, terminal, text, columns, rows, bytes, command, machine, name, exercise, language, student, overview, path,
+            answer
     }
 
     init(from decoder: any Decoder) throws {
@@ -45,11 +48,24 @@ enum PageRequest: Decodable, Sendable {
             self = .resize(terminal: try text(.terminal), columns: try number(.columns), rows: try number(.rows))
         case "shown": self = .shown(terminal: try text(.terminal), bytes: try number(.bytes))
         case "language": self = .language(try text(.language))
+        case "file":
+            self = .file(
+                .init(
+                    machine: try text(.machine), path: try text(.path),
+                    text: try values.decodeIfPresent(String.self, forKey: .text)))
+        case "course":
+            switch try text(.command) {
+            case "open": self = .course(.open(try text(.name)))
+            case "remove": self = .course(.remove(try text(.name)))
+            default: throw Self.unknown(values, .command)
+            }
         case "lesson":
             switch try text(.command) {
             case "hint": self = .lesson(.hint)
             case "solve": self = .lesson(.solve)
             case "next": self = .lesson(.next)
+            case "skip": self = .lesson(.skip)
+            case "answer": self = .lesson(.answer(try number(.answer)))
             case "undo": self = .lesson(.undo(to: try number(.exercise)))
             default: throw Self.unknown(values, .command)
             }

@@ -15,4 +15,14 @@ public struct PageShell: Sendable {
         self.name = name
         self.command = command
     }
+
+    public init(_ name: String, connect: @escaping @Sendable () async throws -> Processes.Command) {
+        self.init(name, Processes.Command("false"))
+        self.connect = connect
+    }
+
+    /// Another shell at the same place; nil for one that starts with the page.
+    var second: PageShell? { connect.flatMap { name == Self.host ? nil : PageShell(Self.secondName(of: name), connect: $0) } }
+
+    static func secondName(of machine: String) -> String { "\(machine)/2" }
 }

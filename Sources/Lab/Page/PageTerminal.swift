@@ -56,6 +56,9 @@ actor PageTerminal {
     /// Starts the program again if a viewer has started it.
     func reconnect() async { if connect == nil || program != nil { await restart() } }
 
+    /// Starts the program again if it has ended, and a viewer waits for it.
+    func revive() async { if isOver, isAvailable, !viewers.isEmpty { await restart() } }
+
     /// Runs the program, which is ended first if it runs already.
     ///
     /// - Parameter arguments: new arguments of the program.

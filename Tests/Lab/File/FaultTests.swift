@@ -40,6 +40,7 @@ struct FaultTests {
         Example(.slow, [.disk: "500K"], "slow a --disk 500k"),
         Example(.clock, [.ahead: "90d"], "clock a --ahead 90d"),
         Example(.clock, [.behind: "1m30s"], "clock a --behind 90s"),
+        Example(.block, [.port: "4789/UDP"], "block a --port 4789/udp"), Example(.mtu, [.size: "1400"], "mtu a --size 1400"),
         Example(.pause, [.process: "swarmd"], "pause a --process swarmd"),
     ]
 
@@ -56,6 +57,8 @@ struct FaultTests {
         Example(.slow, [.loss: "nan%"], "percentage", .loss), Example(.slow, [.rate: "1M"], "10mbit", .rate),
         Example(.slow, [.disk: "0k"], "10M", .disk), Example(.cut, [.time: "2h"], "at most 1h", .time),
         Example(.cut, [.from: "b", .to: "c"], "excludes", .to), Example(.clock, [.ahead: "99999d"], "90d", .ahead),
+        Example(.block, [:], "needs"), Example(.block, [.port: "1; flush ruleset"], "a port", .port),
+        Example(.block, [.port: "65536"], "a port", .port), Example(.mtu, [.size: "20"], "between", .size),
         Example(.pause, [.process: "a; reboot"], "name", .process), Example(.pause, [.process: "sshd"], "lab needs", .process),
     ]
 

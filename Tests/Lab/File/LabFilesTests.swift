@@ -63,7 +63,8 @@ import Testing
             topology.steps.allSatisfy { step in
                 step.captures.allSatisfy { capture in
                     topology.steps.contains { other in
-                        other.line > step.line && other.references.contains(capture.variable)
+                        other.line > step.line
+                            && (other.references + (other.exercise?.references ?? [])).contains(capture.variable)
                     }
                 }
             })

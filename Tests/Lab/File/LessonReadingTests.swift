@@ -35,9 +35,23 @@ import Testing
         ),
         (
             "  - {text: see, check: {missing: all}}",
-            "4: \"check\" of step 1 examines nothing: it needs \"run\", or an \"expect\" with \"http\""
+            "4: \"check\" of step 1 examines nothing: it needs \"service\", \"node\", \"run\", or an \"expect\" with \"http\""
         ),
         ("  - {text: \"${run}\"}", "4: ${run} stands for the command of the step, but the step has no \"run\""),
+        (
+            "  - {text: a, check: {service: web, role: worker}}",
+            #"4: "role" of "check" of step 1 does not go with "service"; write another check"#
+        ),
+        ("  - {text: a, answers: [{text: b}, {text: c}]}", #"4: step 1 needs 2 to 9 "answers", and one with right: true"#),
+        (
+            "  - {text: a, on: a, run: x, mistakes: [{run: y, says: z}]}",
+            #"4: "mistakes" of step 1 needs a "check" that notices it"#
+        ),
+        (
+            "  - {proof: true, on: a, run: x, capture: {a: b}}",
+            #"4: step 1 is a "proof", which lessons leave out, so it cannot have "capture""#
+        ),
+        ("  - {on: host, run: x, files: {a: b}}", #"4: "files" of step 1 needs a "run" on a machine"#),
         ("  - {text: {english: see}}", "4: \"english\" in \"text\" of step 1 is not a language; use a code such as en or fr"),
         (
             "  - {text: see, on: a, run: x, capture: {id: '.+'}}\n  - {on: a, run: \"y ${id}\"}",

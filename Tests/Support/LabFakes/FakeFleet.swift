@@ -60,6 +60,7 @@ package final class FakeFleet: Fleet, Sendable {
             $0.nextAddress += 1
             $0.machines[name] = FleetMachine(
                 name: name, id: "id-\($0.nextAddress)", state: .running, address: address, url: "tcp://\(address):2376")
+            $0.machines[name]?.reservedAddress = address
         }
     }
 

@@ -30,13 +30,18 @@ struct ShowClass: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "ls", abstract: "Show who is at which exercise, or list the classes.")
 
+    enum Format: String, ExpressibleByArgument, CaseIterable { case text, csv }
+
     @OptionGroup var options: StoreOptions
+
+    @Option(help: "Output format: text, or csv with the results for a spreadsheet.")
+    var format = Format.text
 
     @Argument(help: "Name of the class.")
     var name: String?
 
     func run() async throws {
-        if name == nil, options.plans.names.count != 1 {
+        if name == nil, format == .text, options.plans.names.count != 1 {
             let names = options.plans.names
             return Terminal.print(
                 names.isEmpty
@@ -49,10 +54,13 @@ struct ShowClass: AsyncParsableCommand {
         ) {
             first, _ in first
         }
-        let rows = director.plan.students.map { student in
-            ["\(student.number)", student.name, student.host] + Self.cells(seats["\(student.host)/\(student.number)"])
+        let students = director.plan.students.map { ($0, seats["\($0.host)/\($0.number)"]) }
+        if format == .csv {
+            Terminal.write(ClassResults.csv(students.map { ($0.number, $0.name, $1) }), to: .output)
+        } else {
+            let rows = students.map { ["\($0.number)", $0.name, $0.host] + Self.cells($1) }
+            Terminal.print(Terminal.table([["STUDENT", "NAME", "HOST", "EXERCISE", "FOR", "STATE"]] + rows))
         }
-        Terminal.print(Terminal.table([["STUDENT", "NAME", "HOST", "EXERCISE", "FOR", "STATE"]] + rows))
         for report in reports { if let error = report.error { Terminal.printError(error) } }
     }
 
@@ -60,7 +68,10 @@ struct ShowClass: AsyncParsableCommand {
         guard let seat else { return ["", "", "unknown"] }
         let exercise = seat.exercise.map { "\($0)/\(seat.exercises) \(seat.title)" } ?? (seat.exercises > 0 ? "finished" : "")
         switch seat.phase {
-        case .ready: return [exercise, seat.since.age, seat.isOnline ? "online" : "offline"]
+        case .ready:
+            return [
+                exercise, seat.since.age, (seat.isOnline ? "online" : "offline") + (seat.helpSince == nil ? "" : ", needs help"),
+            ]
         case .waiting, .preparing, .failed:
             return [exercise, "", seat.phase.rawValue + (seat.detail.isEmpty ? "" : ": \(seat.detail)")]
         }

@@ -62,7 +62,9 @@ struct ServeClass: AsyncParsableCommand {
         let file = URL(filePath: roster.lab)
         let found = try LabLocator(directory: file.deletingLastPathComponent(), store: labs).find(file.path)
         let isLight = try roster.isLight && labs.load(found.topology.name) == nil
-        return try Workspace(found, fleet: await options.fleet(of: store), store: labs, isLight: isLight)
+        return try Workspace(
+            found, fleet: await options.fleet(of: store), store: labs, isLight: isLight,
+            seed: roster.seed(of: store.instanceName ?? ""))
     }
 
     /// Each browser, terminal and machine needs some.

@@ -40,6 +40,10 @@ actor RemotePage {
     }
 
     private func show(_ line: String) async throws {
+        if let port = line.firstMatch(of: /opens services at port ([0-9]+)/).flatMap({ Int($0.1) }) {
+            // The page knows only this number.
+            _ = try? await connection.forward(preferred: port, to: "127.0.0.1:\(port)")
+        }
         guard let match = line.firstMatch(of: /lab "([a-z0-9-]+)": http:\/\/127\.0\.0\.1:([0-9]+)\/#([0-9a-f]+)/),
             let port = Int(match.2)
         else { return Terminal.print(line) }

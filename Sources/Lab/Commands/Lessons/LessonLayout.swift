@@ -7,6 +7,8 @@ struct LessonLayout {
         var text: String
         /// The command in this line, which a click types into a shell.
         var command: TypedCommand?
+        /// The index of the answer in this line.
+        var answer: Int?
 
         init(_ text: String = "", command: TypedCommand? = nil) {
             self.text = text
@@ -15,42 +17,82 @@ struct LessonLayout {
     }
 
     private(set) var lines: [Line] = []
+    /// The lines about the state of the exercise, which stay on the screen below the others.
+    private(set) var state: [Line] = []
     /// The commands of the text, in order.
     private(set) var commands: [TypedCommand] = []
+    /// The number of sections that are folded.
+    private(set) var folded = 0
     private let width: Int
     private let phrases: Phrases
+    private var unfolds = 0
+    private var place = Step.Place.host
 
-    /// - Parameter place: the shell in use, for commands that name no machine.
-    init(_ view: LessonView, width: Int, place: Step.Place, phrases: Phrases) {
-        self.width = max(20, width)
-        self.phrases = phrases
-        guard let current = view.current else {
-            if view.phase == .finished { add(phrases.end) }
-            addState(view)
+    /// - Parameters:
+    ///   - place: the shell in use, for commands that name no machine.
+    ///   - unfolds: the number of folded sections to show.
+    init(_ view: LessonView, width: Int, place: Step.Place, phrases: Phrases, unfolds: Int = 0) {
+        (self.width, self.phrases, self.place, self.unfolds) = (max(20, width), phrases, view.place ?? place, unfolds)
+        addState(view)
+        (state, lines) = (lines, [])
+        if let current = view.current {
+            lines = [
+                Line(Colour.bold("\(current + 1)/\(view.exercises.count)  \(view.exercises[current].title.printableLine)")),
+                Line(),
+            ]
+        } else if view.phase == .finished {
+            add(markdown: phrases.end)
+        }
+        // The explanation takes the place of the exercise, because the screen may be small.
+        if let afterwards = view.afterwards {
+            add(markdown: afterwards)
             return
         }
-        let exercise = view.exercises[current]
-        lines.append(Line(Colour.bold("\(current + 1)/\(view.exercises.count)  \(exercise.title.printableLine)")))
-        lines.append(Line())
-        for block in LessonText(view.text).blocks { add(block, place: view.place ?? place) }
-        for hint in view.hints {
-            for block in LessonText(hint).blocks { add(block, place: view.place ?? place, mark: "💡 ") }
+        add(markdown: view.text)
+        for (index, answer) in view.answers.enumerated() {
+            let start = lines.count
+            add(answer, first: index == view.chosen ? "[✗] " : "[\(index + 1)] ", next: "    ")
+            for line in start..<lines.count { lines[line].answer = index }
         }
-        addState(view)
+        if let goals = view.goals { add(markdown: "## \(phrases.goals)\n\(goals)") }
+        for hint in view.hints { add(markdown: hint, mark: "💡 ") }
     }
 
-    /// The overview of all exercises.
-    init(overview view: LessonView, width: Int, phrases: Phrases) {
-        self.width = max(20, width)
-        self.phrases = phrases
+    /// The overview of all exercises, or with `marked` the choice of one.
+    init(overview view: LessonView, marked: Int? = nil, width: Int, phrases: Phrases) {
+        (self.width, self.phrases) = (max(20, width), phrases)
+        if marked != nil {
+            add(phrases.undoQuestion)
+            (state, lines) = (lines, [])
+        }
         for (index, exercise) in view.exercises.enumerated() {
-            let mark = exercise.isDone ? Colour.green("✓") : index == view.current ? Colour.yellow("▸") : " "
+            let mark = index == marked ?? view.current ? Colour.yellow("▸") : exercise.isDone ? Colour.green("✓") : " "
             let solved = exercise.isSolved ? Colour.grey("  (\(phrases.shown))") : ""
-            lines.append(Line("\(mark) \(index + 1)  \(exercise.title.printableLine)\(solved)"))
+            lines.append(Line("\(mark) \(index + 1)  \(exercise.title.printableLine.prefix(self.width - 16))\(solved)"))
         }
     }
 
-    private mutating func add(_ block: LessonText.Block, place: Step.Place, mark: String = "") {
+    private mutating func add(markdown: String, mark: String = "") {
+        // The depth of sections inside of a folded one.
+        var depth = 0
+        for block in LessonText(markdown).blocks {
+            switch block {
+            case .fold where depth > 0: depth += 1
+            case .fold(let title):
+                let isOpen = unfolds > 0
+                if isOpen { unfolds -= 1 } else { (depth, folded) = (1, folded + 1) }
+                lines += [
+                    Line(Colour.yellow("\(isOpen ? "▾" : "▸") \(title.printableLine.prefix(width - 8))\(isOpen ? "" : " (F2)")")),
+                    Line(),
+                ]
+            case .foldEnd: depth = max(0, depth - 1)
+            default: if depth == 0 { add(block, mark: mark) }
+            }
+        }
+        if lines.last?.text.isEmpty == false { lines.append(Line()) }
+    }
+
+    private mutating func add(_ block: LessonText.Block, mark: String) {
         switch block {
         case .heading(let text): lines.append(Line(Colour.bold(text.printableLine)))
         case .paragraph(let text): add(mark + text)
@@ -64,36 +106,43 @@ struct LessonLayout {
             for line in text.printable.split(separator: "\n", omittingEmptySubsequences: false) {
                 lines.append(Line("    " + Colour.grey(String(line.prefix(width - 4)))))
             }
-        case .command(let text, on: let named):
-            let command = TypedCommand(text, on: named ?? place)
-            commands.append(command)
-            for (index, line) in text.printable.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
-                var rest = line
-                var start = index == 0 ? "  ▶ " : "    "
-                repeat {
-                    lines.append(Line(start + Colour.cyan(String(rest.prefix(width - 4))), command: command))
-                    rest = rest.dropFirst(width - 4)
-                    start = "    "
-                } while !rest.isEmpty
-            }
+        case .command: if let command = block.command(on: place) { add(command) }
+        case .fold, .foldEnd: return
         }
         lines.append(Line())
     }
 
+    private mutating func add(_ command: TypedCommand) {
+        commands.append(command)
+        let name = if case .machine(let name) = command.place { name.printableLine } else { "host" }
+        var start = "\(name.prefix(width / 3)) ▶ "
+        let room = width - start.count
+        for line in command.text.printable.split(separator: "\n", omittingEmptySubsequences: false) {
+            var rest = line
+            repeat {
+                lines.append(Line(Colour.grey(start) + Colour.cyan(String(rest.prefix(room))), command: command))
+                rest = rest.dropFirst(room)
+                start = String(repeating: " ", count: start.count)
+            } while !rest.isEmpty
+        }
+    }
+
     private mutating func addState(_ view: LessonView) {
-        if lines.last?.text.isEmpty == false { lines.append(Line()) }
         switch view.phase {
-        case .busy(let text):
-            let text = text.isEmpty ? phrases.preparing : text.printableLine
-            lines.append(Line(Colour.yellow("⧗ \(text.prefix(width - 2))")))
+        case .preparing(let text):
+            add(Self.escaped(phrases.preparing + (text.isEmpty ? "" : ": \(text)")), first: "⧗ ", next: "  ")
+        case .busy(let text): add(text, first: "⧗ ", next: "  ")
         case .stuck(let reason):
-            lines.append(Line(Colour.red(phrases.stuck)))
-            add(Self.escaped(reason))
-        case .learning: if let missing = view.missing { add(missing, first: "… ", next: "  ") }
+            add(phrases.stuck, first: "! ", next: "  ")
+            add(Self.escaped(reason), first: "  ", next: "  ")
+        case .learning:
+            if let missing = view.missing ?? (view.answers.isEmpty ? nil : phrases.choose) {
+                add(missing, first: "… ", next: "  ")
+            }
         case .done: lines.append(Line(Colour.green("✓ \(phrases.done)") + " \(phrases.goOn)"))
         case .finished: break
         }
-        if let notice = view.notice { add(Self.escaped(notice), first: "! ", next: "  ") }
+        if let notice = view.notice { add(notice, first: "! ", next: "  ") }
     }
 
     /// Hides marks of Markdown in messages.
@@ -110,7 +159,7 @@ struct LessonLayout {
         var lines: [String] = []
         var line = ""
         var length = 0
-        for word in words(of: withoutLinks(markdown)) {
+        for word in words(of: withBoldEmphasis(withoutLinks(markdown))) {
             if length > 0, length + 1 + word.length > width {
                 lines.append(line)
                 (line, length) = ("", 0)
@@ -142,6 +191,15 @@ struct LessonLayout {
             }
             return (result + styled(piece), length)
         }
+    }
+
+    /// Turns `*words*` outside of code into bold ones, because few terminals have italics.
+    private static func withBoldEmphasis(_ text: String) -> String {
+        text.split(separator: "`", omittingEmptySubsequences: false).enumerated().map { index, part in
+            index.isMultiple(of: 2)
+                ? String(part).replacing(#/(^|[\s(])\*([^*\s](?:[^*]*[^*\s])?)\*(?=$|[\s.,;:!?)])/#) { "\($0.1)**\($0.2)**" }
+                : String(part)
+        }.joined(separator: "`")
     }
 
     /// Writes the addresses of links behind their texts, and leaves out those that lead nowhere from a terminal.

@@ -9,7 +9,12 @@ struct LessonScreen {
         case tick
     }
 
-    private enum Mode { case exercise, overview, undo }
+    private enum Mode: Equatable {
+        case exercise, overview
+        /// Asks before it returns to the exercise with this index.
+        case undo(Int)
+        case skip
+    }
 
     let lab: Workspace
     let language: String
@@ -22,7 +27,11 @@ struct LessonScreen {
     private var offset = 0
     /// The number of commands that were typed for the learner in this exercise.
     private var typed = 0
+    private var unfolds = 0
+    /// The start of the operation in progress.
     private var since = SuspendingClock.now
+    /// The time at which the exercise has appeared.
+    private var appeared = SuspendingClock.now
 
     init(_ lab: Workspace, language: String, windows: LessonWindows) {
         self.lab = lab
@@ -71,58 +80,93 @@ struct LessonScreen {
     private mutating func show(_ new: LessonView, _ guide: LessonGuide) async {
         let old = view
         view = new
-        if case .busy = old.phase {} else { since = .now }
+        if !old.isWorking { since = .now }
         if new.rewinds != old.rewinds { await windows.reconnect(lab.topology.machines.map(\.name)) }
         if new.rewinds != old.rewinds || old.exercises.isEmpty { await windows.openHostShell(await guide.startUpFile()) }
-        guard new.current != old.current else { return }
-        (offset, typed, mode) = (0, 0, .exercise)
-        if let place = new.place { await windows.show(place) }
+        if new.afterwards != old.afterwards { offset = 0 }
+        // A new hint is at the end.
+        if new.hints.count > old.hints.count { offset = .max }
+        if new.current != old.current || new.text != old.text {
+            (offset, typed, unfolds, mode, appeared) = (0, 0, 0, .exercise, .now)
+            if let place = new.place ?? page().commands.first?.place { await windows.show(place) }
+        }
+        if new.isAsking != old.isAsking { await focus() }
+    }
+
+    /// Sends the keys to this part of the terminal while it has a question.
+    private func focus() async {
+        if view.isAsking || mode != .exercise && mode != .overview {
+            await windows.focusLesson()
+        } else {
+            await windows.focusShell()
+        }
     }
 
     // MARK: Keys
 
     /// - Returns: false if the learner leaves.
     private mutating func obey(_ key: Keyboard.Key, _ guide: LessonGuide) async -> Bool {
-        if mode == .undo {
-            mode = .exercise
-            await windows.focusShell()
-            let here = view.current ?? view.exercises.count
-            switch key {
-            case .letter("t") where view.current != nil: await guide.send(.undo(to: here))
-            case .letter("p") where here > 0: await guide.send(.undo(to: here - 1))
-            default: break
-            }
+        guard mode == .exercise || mode == .overview else {
+            await answer(key, guide)
+            await focus()
             return true
         }
         switch key {
         case .letter("q"): return false
+        case .letter("h") where page().folded > 0: unfolds += 1
         case .letter("h"): await guide.send(.hint)
         case .letter("s") where lab.topology.usesRoot: await typeNext()
-        case .letter("s"):
-            if let command = await guide.typedSolution() { await windows.type(command) } else { await guide.send(.solve) }
-        case .letter("n"), .enter:
-            // Commands on this computer often change the learner's shell.
-            if view.place == .host, !view.isOpen, view.phase != .done, let command = await guide.typedSolution() {
-                await windows.type(command)
-            } else {
-                await guide.send(.next)
-            }
-        case .letter("u"):
-            mode = .undo
-            await windows.focusLesson()
-        case .letter("w"): mode = mode == .overview ? .exercise : .overview
+        case .letter("s"): await showSolution(guide)
+        case .letter("n"), .enter: await goOn(guide)
+        case .letter("u") where !view.exercises.isEmpty:
+            mode = .undo(view.current ?? view.exercises.count - 1)
+            await focus()
+        case .letter("w"): (mode, offset) = (mode == .overview ? .exercise : .overview, 0)
         case .letter("r"): await typeNext()
+        case .letter(let digit): if let number = digit.wholeNumberValue { await guide.send(.answer(number - 1)) }
         case .click(let line):
             let lines = page().lines
-            if mode == .exercise, lines.indices.contains(line + offset), let command = lines[line + offset].command {
-                await windows.type(command)
-            }
+            guard mode == .exercise, line < room, lines.indices.contains(line + offset) else { break }
+            if let command = lines[line + offset].command { await windows.type(command) }
+            if let answer = lines[line + offset].answer { await guide.send(.answer(answer)) }
         case .up: offset = max(0, offset - 3)
         case .down: offset += 3
         case .escape: mode = .exercise
-        case .letter: break
         }
         return true
+    }
+
+    /// Takes the answer to the question whether to go back, or to skip.
+    private mutating func answer(_ key: Keyboard.Key, _ guide: LessonGuide) async {
+        let (asked, here) = (mode, view.current ?? view.exercises.count)
+        (mode, offset) = (.exercise, 0)
+        switch (asked, key) {
+        case (.undo(let index), .up): mode = .undo(max(0, index - 1))
+        case (.undo(let index), .down): mode = .undo(min(index + 1, here, view.exercises.count - 1))
+        case (.undo(let index), .enter): await guide.send(.undo(to: index))
+        case (.undo, .letter("t")) where view.current != nil: await guide.send(.undo(to: here))
+        case (.undo, .letter("p")) where here > 0: await guide.send(.undo(to: here - 1))
+        // Commands on this computer often change the learner's shell.
+        case (.skip, .enter) where view.phase == .learning && view.place == .host && !view.exercises[here].isSolved:
+            await showSolution(guide)
+        case (.skip, .enter): await guide.send(.skip)
+        default: break
+        }
+    }
+
+    private mutating func goOn(_ guide: LessonGuide) async {
+        // The second press of an impatient learner is not meant for an exercise that they have not seen.
+        guard SuspendingClock.now - appeared > .milliseconds(600), view.phase != .finished else { return }
+        guard view.phase != .done, !view.isOpen else { return await guide.send(.next) }
+        mode = .skip
+        await focus()
+    }
+
+    private func showSolution(_ guide: LessonGuide) async {
+        guard view.phase == .learning else { return }
+        let commands = await guide.typedSolution()
+        if commands.isEmpty { await guide.send(.solve) }
+        for command in commands { await windows.type(command) }
     }
 
     /// Types the next command of the text.
@@ -136,45 +180,50 @@ struct LessonScreen {
     // MARK: Drawing
 
     private func page() -> LessonLayout {
-        mode == .overview
-            ? LessonLayout(overview: view, width: Terminal.width, phrases: phrases)
-            : LessonLayout(view, width: Terminal.width, place: view.place ?? .host, phrases: phrases)
+        switch mode {
+        case .overview: LessonLayout(overview: view, width: Terminal.width, phrases: phrases)
+        case .undo(let index): LessonLayout(overview: view, marked: index, width: Terminal.width, phrases: phrases)
+        case .exercise, .skip: LessonLayout(view, width: Terminal.width, place: .host, phrases: phrases, unfolds: unfolds)
+        }
     }
+
+    /// The number of lines for the text.
+    private var room: Int { max(2, Terminal.height - 1 - min(page().state.count, 4)) }
 
     private mutating func draw() {
-        let page = page()
-        let lines = page.lines
-        let room = max(1, Terminal.height - 1)
+        let (page, room) = (page(), room)
+        let lines = page.lines.map(\.text).dropLast(page.lines.last?.text.isEmpty == true ? 1 : 0)
+        if case .undo(let index) = mode { offset = max(0, index - room + 2) }
         offset = min(offset, max(0, lines.count - room))
-        let visible = lines.dropFirst(offset).prefix(room).map(\.text)
-        let rest = Array(repeating: "", count: room - visible.count)
-        let text = (visible + rest + [footer(of: page, isCut: lines.count > offset + room)]).joined(separator: "\u{1B}[K\r\n")
-        Terminal.write("\u{1B}[?25l\u{1B}[H\(text)\u{1B}[K", to: .output)
+        var visible = Array(lines.dropFirst(offset).prefix(room))
+        if lines.count > offset + room { visible[room - 1] = Colour.yellow(phrases.more) }
+        visible += Array(repeating: "", count: room - visible.count) + page.state.prefix(4).map(\.text) + [footer(of: page)]
+        Terminal.write("\u{1B}[?25l\u{1B}[H\(visible.joined(separator: "\u{1B}[K\r\n"))\u{1B}[K", to: .output)
     }
 
-    private func footer(of page: LessonLayout, isCut: Bool) -> String {
-        let width = Terminal.width
-        if mode == .undo {
-            var choices = view.current == nil ? [] : [phrases.thisExercise]
-            if (view.current ?? view.exercises.count) > 0 { choices.append(phrases.previousExercise) }
-            let question = ([phrases.undoQuestion] + choices + [phrases.otherKey]).joined(separator: "  ")
-            return Colour.yellow(String(question.prefix(width)))
-        }
+    private func footer(of page: LessonLayout) -> String {
+        let width = Terminal.width - 1
+        if case .undo = mode { return Colour.yellow(String(phrases.undoKeys.prefix(width))) }
+        if mode == .skip { return Colour.yellow(String(phrases.skipQuestion.prefix(width))) }
         var parts: [String] = []
-        if case .busy = view.phase {
-            let time = SuspendingClock.now - since
-            if time > .seconds(2) { parts.append(time.brief) }
-        }
-        if isCut { parts.append(phrases.more) }
-        if view.hintsLeft > 0, view.phase != .done { parts.append("\(phrases.hint) (\(view.hintsLeft))") }
-        if view.phase == .done {
-            parts.append(phrases.next)
-        } else if view.current != nil {
+        if view.isWorking, case let time = SuspendingClock.now - since, time > .seconds(2) { parts.append(time.brief) }
+        if view.phase == .learning {
+            if view.hintsLeft + page.folded > 0 { parts.append(phrases.hint) }
             parts.append(phrases.solution)
-            if !page.commands.isEmpty { parts.append(phrases.run) }
-            parts.append(view.isOpen ? phrases.next : phrases.nextUnsolved)
         }
-        parts += [phrases.undo, phrases.overview, phrases.quit]
+        if view.phase != .finished { parts.append(view.phase == .done || view.isOpen ? phrases.next : phrases.skip) }
+        parts += [phrases.undo, phrases.overview] + (page.commands.isEmpty ? [] : [phrases.run]) + [phrases.quit]
         return Colour.grey(String(parts.joined(separator: "  ").prefix(width)))
+    }
+}
+
+extension LessonView {
+    fileprivate var isAsking: Bool { phase == .learning && !answers.isEmpty }
+
+    fileprivate var isWorking: Bool {
+        switch phase {
+        case .preparing, .busy: true
+        case .learning, .done, .stuck, .finished: false
+        }
     }
 }

@@ -8,6 +8,8 @@ struct LessonWindows: Sendable {
     /// A socket of its own keeps the learner's other sessions and settings apart.
     let socket: String
     let lab: String
+    /// The commands that open further shells, by machine.
+    var shells: [String: [String]] = [:]
     private let phrases: Phrases
 
     private static let session = "lesson"
@@ -60,11 +62,15 @@ struct LessonWindows: Sendable {
             .text.trimmingCharacters(in: .whitespacesAndNewlines)
         for (name, value) in [
             ("mouse", "on"), ("history-limit", "20000"), ("status-style", "bg=colour236,fg=colour250"),
-            ("status-left", " \(lab)  "),
-            ("status-left-length", "40"), ("window-status-format", " #W "), ("window-status-current-format", "#[reverse] #W "),
-            ("status-right", phrases.keys), ("status-right-length", "80"),
+            // The tabs need the room.
+            ("status-left", ""), ("window-status-format", " #W "), ("window-status-current-format", "#[reverse] #W "),
+            ("status-right", "\(phrases.nextTab) "),
         ] { try await check(["set-option", "-g", name, value]) }
-        for (key, letter) in [("F2", "h"), ("F3", "s"), ("F4", "n"), ("F5", "u"), ("F6", "w"), ("F9", "q")] {
+        try await check(["bind-key", "-n", "F8", "next-window"])
+        for (key, letter) in [
+            ("F2", "h"), ("F3", "s"), ("F4", "n"), ("F5", "u"), ("F6", "w"), ("F7", "r"), ("F9", "q"), ("S-Up", "Up"),
+            ("S-Down", "Down"),
+        ] {
             try await check(["bind-key", "-n", key, "send-keys", "-t", pane, letter])
         }
         try await check(["set-hook", "-g", "session-window-changed", "join-pane -b -d -v -l 55% -s \(pane)"])
@@ -85,8 +91,15 @@ struct LessonWindows: Sendable {
 
     /// Types a command into a shell, as the learner would.
     func type(_ command: TypedCommand) async {
-        await show(command.place)
-        let shell = "\(window(Self.name(command.place))).{bottom}"
+        let name = Self.name(command.place)
+        let tab = command.isSecondShell ? await secondShell(beside: name) : name
+        _ = try? await tmux("select-window", "-t", window(tab))
+        let shell = "\(window(tab)).{bottom}"
+        if command.interrupts {
+            _ = try? await tmux("send-keys", "-t", shell, "C-c")
+            // The terminal discards what is typed until the program has ended.
+            try? await Task.sleep(for: .milliseconds(500))
+        }
         // The command goes through a buffer, so that a shell can tell pasted lines from separate commands.
         var load = Command("tmux", ["-L", socket, "load-buffer", "-b", "lesson", "-"])
         let text = command.text.unicodeScalars.filter { $0 == "\n" || $0 == "\t" || $0.properties.generalCategory != .control }
@@ -94,6 +107,17 @@ struct LessonWindows: Sendable {
         guard (try? await load.run())?.succeeded == true else { return }
         _ = try? await tmux("paste-buffer", "-d", "-p", "-b", "lesson", "-t", shell)
         _ = try? await tmux("send-keys", "-t", shell, "Enter")
+    }
+
+    /// Returns the name of another tab on a machine, which it opens the first time.
+    private func secondShell(beside name: String) async -> String {
+        let tab = "\(name)-2"
+        guard (try? await tmux("has-session", "-t", window(tab)))?.succeeded != true else { return tab }
+        guard let command = shells[name], (try? await check(["new-window", "-d", "-n", tab] + command)) != nil else {
+            return name
+        }
+        try? await Task.sleep(for: .seconds(1))
+        return tab
     }
 
     /// Opens all connections again after the machines were replaced.

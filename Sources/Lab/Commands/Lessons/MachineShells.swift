@@ -12,12 +12,18 @@ struct MachineShells {
     var options: [String] { ["--storage-path", store.folder.deletingLastPathComponent().path] }
 
     /// - Returns: machines and commands in file order.
-    func all(of topology: Topology) -> [(machine: String, command: [String])] {
-        // The machine may be off, or not exist yet.
-        let script = "while :; do \"$@\"; printf '\\nThe connection has ended. Press Enter to connect again. '; read -r _; done"
+    func connections(of topology: Topology) -> [(machine: String, command: [String])] {
+        // The end of a machine is no news to a learner who has cut its power, or gone back.
+        let script = #"exec "$@" 2> >(grep --line-buffered -v '^client_loop: \|^Connection to .* closed' >&2)"#
         let user = topology.usesRoot ? ["--root"] : []
         return topology.machines.map { machine in
-            (machine.name, ["sh", "-c", script, "sh", Self.program, "ssh"] + options + user + [topology.name, machine.name])
+            (machine.name, ["bash", "-c", script, "bash", Self.program, "ssh"] + options + user + [topology.name, machine.name])
         }
+    }
+
+    /// Returns ``connections(of:)`` that can be repeated, because the machine may be off, or not exist yet.
+    func all(of topology: Topology) -> [(machine: String, command: [String])] {
+        let script = "while :; do \"$@\"; printf '\\nThe connection has ended. Press Enter to connect again. '; read -r _; done"
+        return connections(of: topology).map { ($0, ["sh", "-c", script, "sh"] + $1) }
     }
 }

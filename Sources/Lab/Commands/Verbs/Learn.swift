@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import LabCore
 import LabFile
+import LabPage
 import MachineCore
 
 struct Learn: LabVerb {
@@ -20,8 +21,11 @@ struct Learn: LabVerb {
 
     @OptionGroup var browser: PageOptions
 
-    @Flag(help: "Show the lesson in a browser instead of this terminal.")
+    @Flag(help: "Show the lesson in a browser instead of this terminal. Without a lesson, show the whole course.")
     var page = false
+
+    @Flag(help: "Get a swarm with a symptom: find the cause, and repair it.")
+    var broken = false
 
     /// Shows the lesson in this terminal. `lab learn` starts itself with this option, inside of tmux.
     @Flag(help: .private)
@@ -30,78 +34,128 @@ struct Learn: LabVerb {
     @Argument(help: "Name of a lesson, or a lab file with texts.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
+    private var lesson: String? { lab ?? (broken ? "broken" : nil) }
+
     var remote: RemoteUse {
         .init(
-            lab: lab, placement: lab == nil ? .existing : .creating, reads: browser.files, writes: [],
+            lab: lesson, placement: lesson == nil ? page ? .here : .existing : .creating, reads: browser.files, writes: [],
             relay: page ? browser.relay : .output)
     }
 
-    func run() async throws {
-        guard let lab else { return try list() }
-        let found = try options.find(lab)
-        guard found.topology.isLesson else {
-            throw LabError(
-                "lab \"\(found.topology.name)\" has no exercises: add \"text\" to its steps, or run it with lab run \(lab). "
-                    + "lab learn lists the lessons")
+    func validate() throws {
+        guard lesson != nil || !page || browser.isLocal && options.host == nil else {
+            throw ValidationError(
+                "The page of the whole course is for this computer: name a lesson, or leave --listen and --host out")
         }
-        guard page || (isatty(STDIN_FILENO) == 1 && Terminal.isOutputTerminal) else {
-            throw LabError("a lesson needs a terminal, or --page; lab run \(lab) does all exercises by itself")
-        }
-        if insideTmux { try await show(lab) } else { try await open(lab, found) }
     }
 
-    /// For people who know containers, but no swarm.
-    private static let firstLesson = "tutorial-3-nodes"
+    func run() async throws {
+        guard let lesson else {
+            let course = Course(store: options.machineStore)
+            guard !course.lessons().isEmpty else {
+                throw LabError("there are no lessons beside this program; name a lab file with texts")
+            }
+            guard page else { return Terminal.print(LessonList(course, language: chosenLanguage).text) }
+            CommandContext.current.catchInterruptions()
+            return try await browser.serve(
+                nil, in: options.store, language: chosenLanguage, hasLesson: true, school: school(course))
+        }
+        let found = try options.find(lesson)
+        guard found.topology.isLesson else {
+            throw LabError(
+                "lab \"\(found.topology.name)\" has no exercises: add \"text\" to its steps, or run it with lab run \(lesson). "
+                    + "lab learn lists the lessons")
+        }
+        guard !broken || found.topology.puzzles > 0 else {
+            throw LabError("lab \"\(found.topology.name)\" has no step with \"break\": leave --broken out, or the lab")
+        }
+        guard page || (isatty(STDIN_FILENO) == 1 && Terminal.isOutputTerminal) else {
+            throw LabError("a lesson needs a terminal, or --page; lab run \(lesson) does all exercises by itself")
+        }
+        if insideTmux { try await show(lesson) } else { try await open(lesson, found) }
+    }
 
     private var chosenLanguage: String { language ?? LocalizedText.language(of: ProcessInfo.processInfo.environment) }
 
-    private func list() throws {
-        let store = options.store
-        let lessons = LabLocator.shipped().filter(\.isLesson)
-        guard !lessons.isEmpty else { throw LabError("there are no lessons beside this program; name a lab file with texts") }
-        let rows = lessons.map { lesson in
-            let count = lesson.steps.count { $0.exercise != nil }
-            let done = store.progress(of: lesson.name).map { progress in
-                lesson.steps.prefix(progress.position.step).count { $0.exercise != nil }
-            }
-            return [lesson.name, done.map { "\($0)/\(count)" } ?? "\(count)", lesson.summary[chosenLanguage]]
-        }
-        Terminal.print(Terminal.table([["LESSON", "EXERCISES", "ABOUT"]] + rows))
-        let first = lessons.first { $0.name == Self.firstLesson } ?? lessons[0]
-        Terminal.print("\nBegin with: lab learn \(first.name)")
-    }
-
-    /// Brings the lab up, and opens the lesson's terminal.
-    private func open(_ lab: String, _ found: LabLocator.Found) async throws {
+    /// Brings the lab up, and opens the lesson's terminal or page.
+    private func open(_ lesson: String, _ found: LabLocator.Found) async throws {
+        let course = Course(store: options.machineStore)
         let progress = ProgressPrinter(file: found.file.shownPath)
         defer { progress.finish() }
-        let isLight = try await isLight(found.topology, note: { progress(.note($0)) })
-        let workspace = try await options.workspace(lab, orchestrator: up.orchestrator, isLight: isLight, engine: up.engine()) {
-            progress($0)
-        }
-        let name = workspace.name
-        do {
-            let lock = try await workspace.waitForLock()
-            defer { lock.release() }
-            _ = try await LabUp(workspace, options: up.lab).run()
-        }
+        let workspace = try await bringUp(lesson, of: course, seed: up.seed) { progress($0) }
         progress.finish()
-        if page { return try await browser.serve(workspace, language: chosenLanguage, hasLesson: true) }
-        let shells = MachineShells(store: options.store)
-        let lesson =
+        if page {
+            return try await browser.serve(
+                workspace, in: options.store, language: chosenLanguage, hasLesson: true, school: school(course))
+        }
+        let shells = MachineShells(store: workspace.store)
+        let command =
             [MachineShells.program, "learn", "--inside-tmux", "--language", chosenLanguage] + shells.options + [found.file.path]
-        try await LessonWindows(lab: name, folder: options.store.folder, language: chosenLanguage).run(
-            lesson: lesson, shells: shells.all(of: workspace.topology), environment: workspace.shellEnvironment)
-        let topology = workspace.topology
-        let done = options.store.progress(of: name)?.position.step ?? 0
-        if topology.steps.dropFirst(done).contains(where: { $0.exercise != nil }) {
-            Terminal.print("Continue the lesson with: lab learn \(lab)")
+        try await LessonWindows(lab: workspace.name, folder: workspace.store.folder, language: chosenLanguage).run(
+            lesson: command, shells: shells.all(of: workspace.topology), environment: workspace.shellEnvironment)
+        if Self.isFinished(workspace.topology, in: workspace.store) {
+            try course.finish(workspace.name)
+            if let next = course.lesson(after: workspace.name) { Terminal.print("The next lesson: lab learn \(next.name)") }
+            if workspace.topology.puzzles > 0 { Terminal.print("Another puzzle: lab learn \(lesson)") }
+        } else {
+            Terminal.print("Continue the lesson with: lab learn \(lesson)")
         }
         Terminal.print("Its machines remain. Remove them with: \(workspace.command("down"))")
     }
 
+    private static func isFinished(_ lesson: Topology, in store: LabStore) -> Bool {
+        !lesson.steps.dropFirst(store.progress(of: lesson.name)?.position.step ?? 0).contains { $0.exercise != nil }
+    }
+
+    /// The options for a lesson, which gets an instance if the names of its machines are taken.
+    private func options(for lesson: Topology, of course: Course) -> LabOptions {
+        var options = options
+        options.instance = course.instance(for: lesson) ?? options.instance
+        return options
+    }
+
+    private func bringUp(_ lesson: String, of course: Course, seed: Int?, events: @escaping LabEvents) async throws -> Workspace {
+        let topology = try options.find(lesson).topology
+        let options = options(for: topology, of: course)
+        let isLight = try await isLight(topology, options, note: { events(.note($0)) })
+        let state = try options.store.load(topology.name)
+        var seed = seed ?? (state?.seed == nil ? Int.random(in: 1...9999) : nil)
+        if let last = state?.seed, topology.puzzles > 0, seed != last,
+            Self.isFinished(topology.drawn(by: last), in: options.store)
+        {
+            events(.note("The last puzzle is solved, so its machines make room for the next"))
+            try await remove(topology.name, options)
+            seed = seed ?? last &+ 1
+        }
+        let workspace = try await options.workspace(
+            lesson, orchestrator: up.orchestrator, isLight: isLight || state?.isLight == true, engine: up.engine(), seed: seed,
+            events: events)
+        let lock = try await workspace.waitForLock()
+        defer { lock.release() }
+        // A lesson that has begun may have broken its swarm on purpose, and `lab up` would repair it.
+        if try await !workspace.isLessonInProgress() { _ = try await LabUp(workspace, options: up.lab).run() }
+        if let seed = workspace.topology.seed { events(.note("The seed is \(seed): --seed \(seed) gives the same swarm again")) }
+        return workspace
+    }
+
+    private func remove(_ name: String, _ options: LabOptions) async throws {
+        let lock = try await LabLock.waiting(for: { try options.store.lock(name) })
+        defer { lock.release() }
+        _ = try await LabDown(name, fleet: await options.fleet(), store: options.store).run()
+    }
+
+    private func school(_ course: Course) -> LabPage.School {
+        LabPage.School(course) { lesson, events in
+            browser.session(of: try await bringUp(lesson, of: course, seed: nil, events: events))
+        } remove: { lesson in
+            let chosen = options(for: try options.find(lesson).topology, of: course)
+            try await remove(lesson, chosen)
+            chosen.removeUnusedInstance()
+        }
+    }
+
     /// Emulated machines would keep a learner waiting.
-    private func isLight(_ topology: Topology, note: (String) -> Void) async throws -> Bool {
+    private func isLight(_ topology: Topology, _ options: LabOptions, note: (String) -> Void) async throws -> Bool {
         let isChosen = LightMachines.areWanted(in: ProcessInfo.processInfo.environment) != nil
         guard !up.isLight, !isChosen, try options.store.load(topology.name) == nil, !topology.needsVirtualMachines else {
             return up.isLight
@@ -113,9 +167,10 @@ struct Learn: LabVerb {
         return true
     }
 
-    private func show(_ lab: String) async throws {
-        let workspace = try await options.workspace(lab)
-        let windows = LessonWindows(lab: workspace.name, folder: options.store.folder, language: chosenLanguage)
+    private func show(_ lesson: String) async throws {
+        let workspace = try await options.workspace(lesson)
+        var windows = LessonWindows(lab: workspace.name, folder: options.store.folder, language: chosenLanguage)
+        windows.shells = Dictionary(MachineShells(store: options.store).all(of: workspace.topology)) { $1 }
         var screen = LessonScreen(workspace, language: chosenLanguage, windows: windows)
         try await screen.run()
         await windows.close()

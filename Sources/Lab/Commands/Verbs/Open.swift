@@ -27,6 +27,6 @@ struct Open: LabVerb {
             throw LabError("lab \"\(workspace.name)\" is not up: \(workspace.command("up"))")
         }
         let chosen = language ?? LocalizedText.language(of: ProcessInfo.processInfo.environment)
-        try await page.serve(workspace, language: chosen, hasLesson: false)
+        try await page.serve(workspace, in: options.store, language: chosen, hasLesson: false)
     }
 }

@@ -56,6 +56,9 @@ struct Run: LabVerb {
     @Option(help: ArgumentHelp("Run only steps whose name matches this regular expression.", valueName: "pattern"))
     var step: String?
 
+    @Flag(help: "Leave out the typical mistakes of a lesson.")
+    var noMistakes = false
+
     @Flag(help: "Create a checkpoint before each step, named step-1, step-2 and so on. Implies --keep.")
     var checkpointSteps = false
 
@@ -113,9 +116,10 @@ struct Run: LabVerb {
         let stream = format == .json ? CommandContext.Stream.errors : .output
         let printer = ProgressPrinter(file: try options.find(lab).file.shownPath, stream: stream)
         return try await options.withLockedLab(lab, up: up, progress: printer) { workspace, progress in
-            let runner = LabRunner.Options(
+            var runner = LabRunner.Options(
                 continues: continues, only: try step.map { try Pattern($0) }, timeout: timeout?.duration,
                 createsCheckpoints: checkpointSteps, failures: failures, scripts: scripts)
+            runner.makesMistakes = !noMistakes
             let options = LabRun.Options(runner: runner, up: up.lab, keepsLab: keep, from: from)
             let github = GitHubReport(workspace, environment: CommandContext.current.environment)
             var workspace = workspace
@@ -174,9 +178,11 @@ struct Run: LabVerb {
             (report.skipped, "skipped"),
         ].filter { $0.0 > 0 }.map { "\($0.0) \($0.1)" }.joined(separator: ", ")
         let verdict = report.exitStatus == 0 ? Colour.green("passed") : Colour.red("FAILED")
+        let commands = report.results.map(\.failedCommands).reduce(0, +)
+        let remark = commands == 0 ? "" : "; \(commands) of its commands failed"
         let engine = report.engineVersion.map { " with Docker \($0)" } ?? ""
         return
-            "Lab \"\(report.lab)\" \(verdict)\(engine): \(report.results.count) steps, \(counts.isEmpty ? "none run" : counts) "
+            "Lab \"\(report.lab)\" \(verdict)\(engine): \(report.results.count) steps, \(counts.isEmpty ? "none run" : counts)\(remark) "
             + "(\(report.duration.brief))"
     }
 }

@@ -27,7 +27,9 @@ struct Validate: AsyncParsableCommand {
             return Terminal.print(#"{"name": "\#(lab.name)", "steps": \#(lab.steps.count), "strict": \#(lab.isStrict)}"#)
         }
         let shown = found.file.shownPath
-        for warning in (found.warnings + found.topology.lostValues).sorted() { Terminal.print(warning.text(file: shown)) }
+        for warning in (found.warnings + found.topology.lostValues + found.topology.silentChecks).sorted() {
+            Terminal.print(warning.text(file: shown))
+        }
         let topology = found.topology
         let roles = [(topology.managers.count, "manager"), (topology.workers.count, "worker")]
             .filter { $0.0 > 0 }.map { "\($0.0) \($0.1)\($0.0 == 1 ? "" : "s")" }

@@ -13,6 +13,10 @@ public struct FleetMachine: Sendable, Equatable {
     public var url: String?
     /// The libvirt network; nil for other hosts.
     public var network: String?
+    /// The address that the machine has whenever it runs.
+    public var reservedAddress: String?
+    /// The subnet of ``network``, with the host's address.
+    public var subnet: String?
     /// The addresses of `eth1` and so on.
     public var furtherAddresses: [String] = []
 

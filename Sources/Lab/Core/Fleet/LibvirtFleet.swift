@@ -32,6 +32,8 @@ public struct LibvirtFleet: Fleet {
         }
         var described = FleetMachine(
             name: name, id: id, state: state, address: machine.address(in: state), url: machine.url(in: state), network: network)
+        let driver = machine.configuration.driver
+        (described.reservedAddress, described.subnet) = (driver.ipAddress.isEmpty ? nil : driver.ipAddress, driver.hostOnlyCIDR)
         described.furtherAddresses = machine.configuration.driver.cards?.compactMap(\.address) ?? []
         return described
     }

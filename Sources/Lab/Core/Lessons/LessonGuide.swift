@@ -1,7 +1,6 @@
 import Foundation
 import LabFile
 import MachineCore
-import Processes
 
 /// Guides a learner through the steps of a lab that is up. Knows no user interface: it publishes a ``LessonView`` after every change and
 /// obeys commands.
@@ -11,8 +10,12 @@ public actor LessonGuide {
         case hint
         /// Does the current exercise.
         case solve
-        /// Goes on to the next exercise. `lab` does the current one if its checks do not hold.
+        /// Chooses the answer with this index.
+        case answer(Int)
+        /// Goes on, if the exercise is done or the learner decides that.
         case next
+        /// Does the exercise and goes on. If that has failed, or for a step that `lab` cannot finish, only goes on.
+        case skip
         /// Returns all machines to the start of the exercise with this index.
         case undo(to: Int)
     }
@@ -20,24 +23,44 @@ public actor LessonGuide {
     /// Waits until the machines may be replaced, and returns a function to call afterwards.
     public typealias BeginUndo = @Sendable () async throws -> @Sendable () -> Void
 
+    /// The things that a learner sees of the current step, in all languages.
+    private struct Stage {
+        enum Phase {
+            case preparing(isSlow: Bool)
+            case busy(LocalizedText)
+            case learning, done, finished
+            case stuck(String)
+        }
+
+        var phase: Phase
+        /// The index of the step. After an exercise is done, the position is ahead of it.
+        var step: Int
+        var unmet: UnmetCheck?
+        var chosen: Int?
+        var notice: LocalizedText?
+    }
+
+    private enum Work {
+        /// Ends when any command arrives.
+        case probing
+        /// Only ends when the learner wants to skip the step, or to go back.
+        case solving
+    }
+
     private var lab: Workspace
     private var language: String
     private let publish: @Sendable (LessonView) -> Void
     private let beginUndo: BeginUndo
     private var runner: StepRunner
     private var progress: LessonProgress
+    private var effort: LessonEffort
     private var values: [String: String]
-    private var view = LessonView() {
-        didSet { if view != oldValue { publish(view) } }
-    }
+    private var machines: [FleetMachine] = []
+    private var stage: Stage { didSet { redraw() } }
+    private var published: LessonView?
+    private var rewinds = 0
     private var commands: [Command] = []
     private var waiting: CheckedContinuation<Void, Never>?
-    private enum Work {
-        /// Ends when any command arrives.
-        case probing
-        /// Only ends when the learner wants to go back.
-        case solving
-    }
     private var running: [Work: Task<Void, Never>] = [:]
     private var saving: Task<Void, Never>?
     private var isPaused = false
@@ -45,6 +68,7 @@ public actor LessonGuide {
     private var steps: [Step] { lab.topology.steps }
     /// The number of the current step, starting at 1.
     private var number: Int { progress.position.step + 1 }
+    private var wording: LessonWording { LessonWording(lab.topology, language: language, values: values, machines: machines) }
 
     /// - Parameters:
     ///   - lab: continues where the learner left it.
@@ -62,27 +86,33 @@ public actor LessonGuide {
         var progress = lab.store.progress(of: lab.name) ?? LessonProgress()
         progress.adapt(to: lab.topology.steps)
         self.progress = progress
+        effort = progress.effort ?? LessonEffort()
         values = lab.values(at: progress.position)
         runner = StepRunner(lab: lab, session: try HostSession(of: lab, content: progress.position.session), deadline: nil)
+        stage = Stage(phase: .preparing(isSlow: false), step: progress.position.step)
     }
 
     /// Guides until the task is cancelled, also after the last exercise, because the learner may return to an earlier one.
     public func run() async throws {
-        let (events, sink) = AsyncStream<LabEvent>.makeStream()
-        lab.events = { sink.yield($0) }
+        // The names of steps and faults may give an exercise away.
+        lab = lab.quiet
         runner = StepRunner(lab: lab, session: runner.session, deadline: nil)
-        let listener = Task { for await event in events { show(event) } }
-        defer { listener.cancel() }
         while true {
             try Task.checkCancellation()
-            if !steps.indices.contains(number - 1) {
-                present(nil)
-                view.phase = .finished
+            guard steps.indices.contains(number - 1) else {
+                effort.finished = effort.finished ?? Date()
+                try save()
+                begin(.finished)
                 if case .undo(let target) = await nextCommand(within: .seconds(3600)) { try await undo(to: target) }
-            } else if let exercise = steps[number - 1].exercise {
-                try await guide(through: exercise, of: steps[number - 1])
+                continue
+            }
+            let step = steps[number - 1]
+            if let exercise = step.exercise {
+                try await guide(through: exercise, of: step)
+            } else if step.isProof {
+                try await finish(step)
             } else {
-                try await doAlone(steps[number - 1])
+                try await doAlone(step)
             }
         }
     }
@@ -96,189 +126,238 @@ public actor LessonGuide {
     /// Obeys a command as soon as possible.
     public func send(_ command: Command) {
         // Impatient learners press a button many times, but a trainer can return their machines to the beginning.
-        guard commands.count < 10 || command == .undo(to: 0) && !commands.contains(command) else { return }
+        guard !commands.contains(command), commands.count < 10 || command == .undo(to: 0) else { return }
         commands.append(command)
         running[.probing]?.cancel()
-        if case .undo = command { running[.solving]?.cancel() }
+        switch command {
+        case .undo, .skip: running[.solving]?.cancel()
+        default: break
+        }
         wake()
     }
 
     /// Shows the lesson in another language.
-    public func use(language: String) async {
+    public func use(language: String) {
         self.language = language
-        guard steps.indices.contains(number - 1), let exercise = steps[number - 1].exercise else { return present(nil) }
-        let missing = view.missing
-        present(exercise)
-        view.missing = missing
-        view.text = await text(of: exercise, steps[number - 1])
+        redraw()
     }
 
-    /// The commands of the current solution, for a shell in which the learner sees them; nil if `lab` has to do it.
-    public func typedSolution() async -> TypedCommand? {
-        guard steps.indices.contains(number - 1) else { return nil }
-        let step = steps[number - 1]
-        guard case .run(let source, let place) = step.action, step.input == nil, step.repetition.times == 1,
-            let values = try? await runner.withBuiltIns(values, for: step.references)
-        else { return nil }
-        guard isSafe(source, values) else { return nil }
-        progress.solved.insert(number)
-        return TypedCommand(VariableText(source).filled { values[$0] ?? "" }, on: place)
-    }
-
-    /// Returns true if a command can be typed into a shell. Output of a machine must not become a command there, or control the terminal.
-    private func isSafe(_ command: String, _ values: [String: String]) -> Bool {
-        VariableText(command).references.allSatisfy { name in
-            lab.topology.variables[name] != nil || values[name].map { ShellWord.quote($0) == $0 } ?? false
-        }
+    /// Returns the commands of the current solution, for shells in which the learner sees them; none if `lab` has to do it.
+    public func typedSolution() async -> [TypedCommand] {
+        await lookAtMachines()
+        guard steps.indices.contains(stage.step), steps[stage.step].exercise != nil else { return [] }
+        let commands = wording.solution(of: steps[stage.step])
+        if case .learning = stage.phase, steps[stage.step].exercise?.checks.isEmpty == false, !commands.isEmpty { markSolved() }
+        return commands
     }
 
     /// The start-up file for the learner's own shell on this computer. Steps on the host continue what was typed there.
     public func startUpFile() async -> String { await runner.session.startUpFile(with: lab.fleet) }
 
-    // MARK: Steps
+    // MARK: Exercises
 
     private func guide(through exercise: Exercise, of step: Step) async throws {
-        let number = number
-        present(exercise)
+        let (number, rewinds) = (number, rewinds)
+        await lookAtMachines()
+        begin(.learning)
         startSaving()
-        view.text = await text(of: exercise, step)
-        // After a second request, a lesson goes on even if its own solution does not satisfy its checks.
-        var isAttempted = false
-        // A learner who was ahead has nothing to read here.
-        var isAhead = true
-        while self.number == number {
+        // A learner who was ahead has nothing to read here. On other platforms, a check may hold from the beginning.
+        var goesOn = !lab.topology.usesRoot
+        var isSkipped = false
+        while self.number == number, self.rewinds == rewinds {
             try Task.checkCancellation()
+            if !isPaused, effort.began == nil { effort.began = Date() }
             var pause = Duration.seconds(3600)
-            if !exercise.checks.isEmpty, !isPaused {
+            if !exercise.checks.isEmpty, !isPaused, commands.isEmpty {
                 let start = SuspendingClock.now
-                let (runner, before) = (runner, values)
-                let state = try await interruptibly(.probing) {
-                    var values = before
-                    let unmet = try await runner.firstUnmet(exercise.checks, number: number, values: &values)
-                    return (unmet, values)
-                }
-                if let (unmet, values) = state {
-                    guard let unmet else {
-                        self.values = values
-                        try await finish(step)
-                        if !isAhead { try await celebrate() }
-                        return
-                    }
-                    isAhead = false
-                    view.missing = await message(unmet)
+                if try await isDone(exercise) {
+                    try await finish(step)
+                    if !goesOn || exercise.afterwards != nil { try await celebrate() }
+                    return
                 }
                 // Checks must not keep slow machines busy.
-                pause = max(.seconds(1), (SuspendingClock.now - start) * 3)
+                pause = min(max(.seconds(1), (SuspendingClock.now - start) * 3), .seconds(lab.topology.isLight ? 3 : 20))
             }
-            view.phase = .learning
-            let command = await nextCommand(within: pause)
-            // Whoever has asked for the solution wants to see its output, even if the first check was not over yet.
-            if command == .solve || command == .next { isAhead = false }
-            switch command {
+            goesOn = isSkipped
+            switch await nextCommand(within: pause) {
             case nil: break
-            case .hint: await revealHint(of: exercise)
-            case .solve: try await solve(step, exercise)
-            case .next where exercise.checks.isEmpty || isAttempted: try await finish(step)
-            case .next:
-                try await solve(step, exercise)
-                isAttempted = true
+            case .hint: try revealHint(of: exercise)
+            case .answer(let index): try await choose(index, in: exercise, of: step)
+            case .solve where !exercise.answers.isEmpty, .skip where !exercise.answers.isEmpty:
+                markSolved()
+                try await choose(exercise.answers.firstIndex(where: \.isRight) ?? 0, in: exercise, of: step)
+            case .solve: try await solve(step)
+            case .next: if exercise.checks.isEmpty, exercise.answers.isEmpty { try await finish(step) }
+            case .skip where exercise.checks.isEmpty || isSkipped: try await finish(step)
+            case .skip:
+                (isSkipped, goesOn) = (true, true)
+                try await solve(step)
             case .undo(let target): try await undo(to: target)
             }
         }
     }
 
+    /// Runs the checks once, and shows what is missing. Returns false if a command has interrupted them.
+    private func isDone(_ exercise: Exercise) async throws -> Bool {
+        let (runner, number, before) = (runner, number, values)
+        let patience = Duration.seconds(stage.unmet == nil || lab.topology.isLight ? 7 : 40)
+        let watchdog = Task {
+            try await Task.sleep(for: patience)
+            stage.unmet = UnmetCheck(
+                reason: .init(expected: "an answer", actual: "there is none"), message: LessonMessage.slowCheck)
+        }
+        defer { watchdog.cancel() }
+        let state = try await interruptibly(.probing) {
+            var values = before
+            return (try await runner.firstUnmet(exercise.checks, number: number, values: &values), values)
+        }
+        guard let (unmet, captured) = state else { return false }
+        if unmet == nil { values = captured } else { stage.unmet = unmet }
+        return unmet == nil
+    }
+
+    private func revealHint(of exercise: Exercise) throws {
+        guard progress.hints < exercise.hints.count else { return }
+        progress.hints += 1
+        effort.hints += 1
+        try save()
+        redraw()
+    }
+
+    private func choose(_ index: Int, in exercise: Exercise, of step: Step) async throws {
+        guard exercise.answers.indices.contains(index) else { return }
+        guard exercise.answers[index].isRight else {
+            if stage.chosen != index { effort.wrongAnswers += 1 }
+            stage.chosen = index
+            return
+        }
+        try await finish(step)
+        (stage.phase, stage.chosen) = (.done, index)
+        try await celebrate()
+    }
+
     /// Lets the learner read the output of the last command.
     private func celebrate() async throws {
-        view.missing = nil
-        view.phase = .done
-        if let current = view.current { view.exercises[current].isDone = true }
+        commands.removeAll { $0 == .next || $0 == .skip }
+        (stage.phase, stage.unmet, stage.notice) = (.done, nil, nil)
         startSaving()
         while true {
             try Task.checkCancellation()
             switch await nextCommand(within: .seconds(3600)) {
-            case .next: return
+            case .next, .skip: return
             case .undo(let target): return try await undo(to: target)
-            case .hint, .solve, nil: break
+            case .hint, .solve, .answer, nil: break
             }
         }
     }
 
+    private func solve(_ step: Step) async throws {
+        markSolved()
+        (stage.phase, stage.notice) = (.busy(LessonMessage.solving), nil)
+        let result = try await perform(step)?.result
+        (stage.phase, stage.notice) = (
+            .learning, result.flatMap { $0.hasFailed ? LessonMessage.failedSolution($0.complaint) : nil }
+        )
+    }
+
+    private func markSolved() {
+        progress.solved.insert(stage.step + 1)
+        try? save()
+        redraw()
+    }
+
+    // MARK: Steps
+
+    /// Does a step without text. The learner can skip it, or go back, at any time.
     private func doAlone(_ step: Step) async throws {
-        let (runner, number, before) = (runner, number, values)
-        // The name of the step may give the next exercise away.
-        view.phase = .busy("")
-        let result = try await interruptibly(.solving) { [lab] in
+        if case .stuck = stage.phase, stage.step == number - 1 {} else { begin(.preparing(isSlow: false)) }
+        let watchdog = Task {
+            try await Task.sleep(for: .seconds(5))
+            if case .preparing = stage.phase { stage.phase = .preparing(isSlow: true) }
+        }
+        defer { watchdog.cancel() }
+        if commands.isEmpty, let (result, captured) = try await perform(step) {
+            guard result.hasFailed else {
+                values = captured
+                return try await finish(step)
+            }
+            stage.phase = .stuck(result.complaint)
+        }
+        // Without a command, try again: a machine may be restarting.
+        switch await nextCommand(within: .seconds(10)) {
+        case .skip: try await finish(step)
+        case .undo(let target): try await undo(to: target)
+        case .hint, .solve, .answer, .next, nil: break
+        }
+    }
+
+    /// Returns nil if a command has interrupted the step.
+    private func perform(_ step: Step) async throws -> (result: StepResult, values: [String: String])? {
+        try await interruptibly(.solving) { [lab, runner, number, before = values] in
             let lock = try await lab.waitForLock()
             defer { lock.release() }
             var values = before
             return (try await runner.run(step, number: number, values: &values), values)
         }
-        if let (result, values) = result {
-            if result.verdict == .passed {
-                self.values = values
-                return try await finish(step)
-            }
-            view.phase = .stuck("\(step.name): \(result.reason)")
-        }
-        // Without a command, try again: a machine may be restarting.
-        switch await nextCommand(within: .seconds(10)) {
-        case .next: try await finish(step)
-        case .undo(let target): try await undo(to: target)
-        case .hint, .solve, nil: break
-        }
-    }
-
-    private func solve(_ step: Step, _ exercise: Exercise) async throws {
-        let (runner, number, before) = (runner, number, values)
-        view.phase = .busy(step.name)
-        let result = try await interruptibly(.solving) { [lab] in
-            let lock = try await lab.waitForLock()
-            defer { lock.release() }
-            var values = before
-            return try await runner.run(step, number: number, values: &values)
-        }
-        progress.solved.insert(number)
-        view.notice = result.flatMap { $0.verdict == .passed ? nil : $0.reason }
     }
 
     private func finish(_ step: Step) async throws {
         progress.position = runner.progress(after: number, step, values)
         progress.hints = 0
-        view.notice = nil
-        view.finishedSteps = progress.position.step
-        if lab.topology.machines.contains(where: { $0.creation == .steps }) {
+        if step.exercise != nil, !steps.dropFirst(number - 1).contains(where: { $0.exercise != nil }) { effort.finished = Date() }
+        if !step.isProof, lab.topology.machines.contains(where: { $0.creation == .steps }) {
             let lock = try await lab.waitForLock()
             defer { lock.release() }
             try await PeerLogins(lab).update()
         }
+        try save()
+    }
+
+    private func save() throws {
+        progress.effort = effort
         try lab.store.save(progress, of: lab.name)
     }
+
+    private func lookAtMachines() async { machines = (try? await lab.machines()) ?? machines }
 
     // MARK: Undo
 
     private func undo(to target: Int) async throws {
-        guard view.exercises.indices.contains(target) else { return }
-        let exercise = view.exercises[target]
-        view.phase = .busy(exercise.title)
-        view.notice = nil
+        let exercises = steps.indices.filter { steps[$0].exercise != nil }
+        guard exercises.indices.contains(target) else { return }
+        (stage.phase, stage.unmet, stage.notice) = (.busy(LessonMessage.newMachines), nil, nil)
+        var notice: LocalizedText?
         do {
             await saving?.value
             let end = try await beginUndo()
             defer { end() }
             let lock = try await lab.waitForLock()
             defer { lock.release() }
-            let (position, session) = try await LessonUndo(lab: lab).back(toStep: exercise.step)
-            runner = StepRunner(lab: lab, session: session, deadline: nil)
+            var lab = lab
+            lab.events = { [weak self] event in
+                if case .stepStarted(let number, _, _) = event { Task { await self?.showRepetition(of: number - 1) } }
+            }
+            let (position, session) = try await LessonUndo(lab: lab).back(toStep: exercises[target] + 1)
+            runner = StepRunner(lab: self.lab, session: session, deadline: nil)
             progress.position = position
-            progress.solved = progress.solved.filter { $0 < exercise.step }
+            progress.solved = progress.solved.filter { $0 <= exercises[target] }
             progress.hints = 0
+            (effort.undos, effort.finished) = (effort.undos + 1, nil)
             values = lab.values(at: position)
-            try lab.store.save(progress, of: lab.name)
+            try save()
         } catch {
             try Task.checkCancellation()
-            view.notice = "\(error)"
+            notice = LessonMessage.failure(error)
         }
-        view.rewinds += 1
+        rewinds += 1
+        // A second click has asked for the same.
+        commands.removeAll { $0 == .undo(to: target) }
+        stage = Stage(phase: .preparing(isSlow: false), step: number - 1, notice: notice)
+    }
+
+    private func showRepetition(of index: Int) {
+        guard case .busy = stage.phase, steps[index].exercise != nil else { return }
+        stage.phase = .busy(LessonMessage.repeating(VariableText.escaped(wording.title(of: steps[index]))))
     }
 
     /// Saves the machines before the current step, so that an undo is fast. Without a checkpoint, it repeats the steps.
@@ -303,84 +382,63 @@ public actor LessonGuide {
             defer { lock.release() }
             try await runner.createCheckpoint(before: number, values)
             try await LessonUndo(lab: lab).removeOldCheckpoints()
-        } catch { view.notice = "\(error)" }
+        } catch { stage.notice = LessonMessage.failure(error) }
     }
 
     // MARK: View
 
-    private func present(_ exercise: Exercise?) {
-        let position = progress.position.step
-        var new = LessonView()
-        new.phase = view.phase
-        new.notice = view.notice
-        new.rewinds = view.rewinds
-        new.finishedSteps = position
-        new.exercises = steps.enumerated().compactMap { index, step in
-            step.exercise.map {
-                .init(
-                    title: LessonText($0.text[language]).title ?? step.name, step: index + 1, isDone: index < position,
-                    isSolved: progress.solved.contains(index + 1))
-            }
-        }
-        if let exercise {
-            new.current = new.exercises.firstIndex { $0.step == number }
-            new.isOpen = exercise.checks.isEmpty
-            if case .run(_, let place) = steps[number - 1].action { new.place = place }
-            new.hints = exercise.hints.prefix(progress.hints).map { $0[language] }
-            new.hintsLeft = exercise.hints.count - new.hints.count
-        }
-        view = new
+    /// Shows the current step. Commands that were meant for the last one end with it.
+    private func begin(_ phase: Stage.Phase) {
+        let isSame = stage.step == number - 1
+        if !isSame { commands.removeAll { if case .undo = $0 { false } else { true } } }
+        stage = Stage(phase: phase, step: number - 1, notice: isSame ? stage.notice : nil)
     }
 
-    private func revealHint(of exercise: Exercise) async {
-        guard progress.hints < exercise.hints.count else { return }
-        view.hints.append(await filled(exercise.hints[progress.hints]))
-        view.hintsLeft -= 1
-        progress.hints += 1
-        try? lab.store.save(progress, of: lab.name)
-    }
-
-    private func text(of exercise: Exercise, _ step: Step) async -> String {
-        LessonText.body(of: await filled(exercise.text, solution: step))
-    }
-
-    private func message(_ unmet: UnmetCheck) async -> String {
-        guard let missing = unmet.check.missing else { return unmet.reason.description }
-        let message = await filled(missing)
-        return unmet.obstacle.map { "\(message) (\($0))" } ?? message
-    }
-
-    private func filled(_ text: LocalizedText, solution: Step? = nil) async -> String {
-        let text = VariableText(text[language])
-        var values = values
-        for name in text.references {
-            // A machine that is off has no address.
-            values = (try? await runner.withBuiltIns(values, for: [name])) ?? values
+    private func redraw() {
+        let wording = wording
+        var view = LessonView()
+        view.title = lab.topology.syllabus.title?[language] ?? lab.name
+        (view.rewinds, view.finishedSteps, view.effort) = (rewinds, progress.position.step, effort)
+        view.notice = stage.notice.map { wording.text($0) }
+        view.exercises = steps.enumerated().filter { $1.exercise != nil }.map { index, step in
+            .init(
+                title: wording.title(of: step), step: index + 1, isDone: index < progress.position.step,
+                isSolved: progress.solved.contains(index + 1))
         }
-        var solutionText: String?
-        if case .run(let source, let place) = solution?.action {
-            let known = (try? await runner.withBuiltIns(values, for: VariableText(source).references)) ?? values
-            let command = VariableText(source).filled { known[$0] ?? "${\($0)}" }
-            solutionText =
-                isSafe(source, known)
-                ? LessonText.block(TypedCommand(command, on: place)) : "\n\n\(LessonText.fenced(command))\n\n"
+        view.current = view.exercises.firstIndex { $0.step > stage.step }
+        view.place = view.current.flatMap { steps[view.exercises[$0].step - 1].place }
+        if view.current == 0 { view.goals = lab.topology.syllabus.goals.map { wording.text($0) } }
+        switch stage.phase {
+        case .preparing(let isSlow):
+            let isSecret = lab.topology.puzzles > 0
+            view.phase = .preparing(isSlow && !isSecret && steps.indices.contains(stage.step) ? steps[stage.step].name : "")
+        case .busy(let text): view.phase = .busy(wording.text(text))
+        case .learning: view.phase = .learning
+        case .done: view.phase = .done
+        case .stuck(let reason): view.phase = .stuck(reason)
+        case .finished: (view.phase, view.text) = (.finished, lab.topology.syllabus.summary.map { wording.text($0) } ?? "")
         }
-        return text.filled { name in
-            if name == Exercise.solutionVariable, let solutionText { return solutionText }
-            guard let value = values[name] else { return "${\(name)}" }
-            // Output of a machine is no Markdown.
-            return lab.topology.variables[name] != nil ? value : value.printableLine.replacing("`", with: "'")
+        if steps.indices.contains(stage.step), let exercise = steps[stage.step].exercise {
+            describe(exercise, of: steps[stage.step], in: &view, wording)
         }
+        guard view != published else { return }
+        published = view
+        publish(view)
     }
 
-    private func show(_ event: LabEvent) {
-        guard case .busy = view.phase else { return }
-        switch event {
-        case .machine(let name, let text), .machineDone(let name, let text), .machineFailed(let name, let text):
-            view.phase = .busy("\(name): \(text)")
-        case .note(let text): view.phase = .busy(text)
-        case .stepStarted(_, _, let name): view.phase = .busy(name)
-        case .stepRetrying, .stepFinished: break
+    private func describe(_ exercise: Exercise, of step: Step, in view: inout LessonView, _ wording: LessonWording) {
+        view.text = LessonText.body(of: wording.text(exercise.text, of: step))
+        view.isOpen = exercise.checks.isEmpty && exercise.answers.isEmpty
+        view.file = exercise.file
+        view.hints = exercise.hints.prefix(progress.hints).map { wording.text($0) }
+        view.hintsLeft = exercise.hints.count - view.hints.count
+        (view.answers, view.chosen) = (exercise.answers.map { wording.text($0.text) }, stage.chosen)
+        let answer = stage.chosen.map { exercise.answers[$0] }
+        if view.phase == .done {
+            let texts = [answer?.why, exercise.afterwards].compactMap { $0.map { wording.text($0, of: step) } }
+            view.afterwards = texts.isEmpty ? nil : texts.joined(separator: "\n\n")
+        } else {
+            view.missing = answer.map { wording.text($0.why ?? LessonMessage.wrongAnswer) } ?? stage.unmet.map(wording.message)
         }
     }
 
@@ -432,18 +490,6 @@ public actor LessonGuide {
         } catch is CancellationError {
             try Task.checkCancellation()
             return nil
-        }
-    }
-}
-
-extension StepResult {
-    /// Why the step did not pass.
-    var reason: String {
-        switch verdict {
-        case .passed: ""
-        case .failed(let mismatches):
-            (mismatches.map(\.description) + [outputExcerpt(lines: 5, characters: 500)]).joined(separator: "\n")
-        case .error(let reason), .skipped(let reason): reason
         }
     }
 }

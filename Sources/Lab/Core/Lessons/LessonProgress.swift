@@ -9,6 +9,8 @@ public struct LessonProgress: Codable, Sendable, Equatable {
     public var solved: Set<Int> = []
     /// The number of hints that the learner has read for the current exercise.
     public var hints = 0
+    /// Nil in files of former releases.
+    public var effort: LessonEffort?
 
     public init() {}
 
@@ -20,6 +22,34 @@ public struct LessonProgress: Codable, Sendable, Equatable {
         position.step = renamed.map { $0 + 1 } ?? min(position.step, steps.count)
         position.name = position.step > 0 ? steps[position.step - 1].name : ""
         hints = 0
+    }
+}
+
+/// The help and the time that a learner has needed for a whole lesson.
+public struct LessonEffort: Codable, Sendable, Equatable {
+    public var hints = 0
+    public var undos = 0
+    public var wrongAnswers = 0
+    /// The time at which the learner first saw an exercise.
+    public var began: Date?
+    public var finished: Date?
+
+    public init() {}
+}
+
+extension Workspace {
+    /// Returns true if a learner has begun the lesson, and its machines are as they have left them.
+    public func isLessonInProgress() async throws -> Bool {
+        guard let state = try store.load(name), state.isComplete, state.suspension == nil, state.file == file.path,
+            state.seed == topology.seed, state.orchestrator == topology.orchestrator,
+            store.progress(of: name)?.position.step ?? 0 > 0
+        else { return false }
+        let present = try await machines().filter { $0.state != nil }
+        let hasAll = topology.machines.allSatisfy { wanted in
+            wanted.creation == .steps || present.contains { $0.name == wanted.name }
+        }
+        // After a restart of this computer, all are off.
+        return hasAll && present.contains { $0.state == .running }
     }
 }
 

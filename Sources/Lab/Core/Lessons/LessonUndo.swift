@@ -54,16 +54,29 @@ package struct LessonUndo {
         for checkpoint in own.dropFirst().dropLast(2) { try await checkpoints.remove(checkpoint.name) }
     }
 
+    /// Replaces all machines by new ones with the same addresses, which commands on the learner's screen contain.
     package func createAgain() async throws {
         let lab = lab
         // They belong to the old machines.
         let checkpoints = LabCheckpoints(lab)
         for checkpoint in try checkpoints.all() { try? await checkpoints.remove(checkpoint.name) }
-        try await forEachConcurrently(try await lab.machines().map(\.name), limit: 4) { name in
+        let old = try await lab.machines()
+        try await forEachConcurrently(old.map(\.name), limit: 4) { name in
             lab.events(.machine(name, "removing"))
             try await lab.fleet.remove(name)
         }
-        _ = try await LabUp(lab).run()
+        do { _ = try await LabUp(Self.lab(lab, atAddressesOf: old)).run() } catch {
+            try Task.checkCancellation()
+            // Another lab may have taken the subnet meanwhile.
+            _ = try await LabUp(lab).run()
+        }
+    }
+
+    private static func lab(_ lab: Workspace, atAddressesOf machines: [FleetMachine]) -> Workspace {
+        var lab = lab
+        lab.formerAddresses = machines.reduce(into: [:]) { $0[$1.name] = $1.reservedAddress }
+        lab.topology.network = lab.topology.network ?? machines.lazy.compactMap(\.subnet).first.flatMap { try? IPv4Subnet($0) }
+        return lab
     }
 
     package func repeatSteps(
@@ -77,9 +90,12 @@ package struct LessonUndo {
             let step = lab.topology.steps[position.step]
             let current = position.step + 1
             lab.events(.stepStarted(number: current, of: lab.topology.steps.count, name: step.name))
-            let result = try await runner.complete(step, number: current, values: &values)
-            guard result.verdict == .passed else {
-                throw LabError("cannot repeat step \(current), \"\(step.name)\": \(result.reason)")
+            if !step.isProof {
+                let result = try await runner.complete(step, number: current, values: &values)
+                // An exercise without checks only shows something, which may look different now.
+                guard result.verdict == .passed || step.exercise?.checks.isEmpty == true else {
+                    throw LabError("cannot repeat step \(current), \"\(step.name)\": \(result.complaint)")
+                }
             }
             position = runner.progress(after: current, step, values)
         }

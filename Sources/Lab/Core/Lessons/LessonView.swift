@@ -1,9 +1,11 @@
 import LabFile
 
-/// The state of a lesson, for user interfaces.
+/// The state of a lesson, for user interfaces. Its texts are Markdown in the learner's language.
 public struct LessonView: Sendable, Equatable {
     public enum Phase: Sendable, Equatable {
-        /// `lab` is doing this.
+        /// `lab` does the steps before an exercise. The text names one that takes long, or is empty.
+        case preparing(String)
+        /// `lab` does this at the learner's request.
         case busy(String)
         /// The learner is working on the current exercise.
         case learning
@@ -23,28 +25,44 @@ public struct LessonView: Sendable, Equatable {
         public var isSolved: Bool
     }
 
-    public var phase = Phase.busy("")
+    public var phase = Phase.preparing("")
+    /// The title of the lesson.
+    public var title = ""
     /// All exercises, in order.
     public var exercises: [Item] = []
     /// The number of steps that the learner has finished, and `lab` before.
     public var finishedSteps = 0
-    /// The index of the current exercise; nil at the end.
+    /// The index of the exercise that the learner does, or that `lab` prepares; nil at the end.
     public var current: Int?
-    /// Markdown without the title.
+    /// The goals of the lesson; nil after the first exercise.
+    public var goals: String?
+    /// The text of the exercise without its title, or the summary at the end.
     public var text = ""
     public var hints: [String] = []
     /// The number of hints that are not revealed yet.
     public var hintsLeft = 0
-    /// The message about the first condition that does not hold; nil if the exercise has no checks, or before the first check.
+    /// The answers to a question.
+    public var answers: [String] = []
+    /// The index of the last answer that the learner has chosen.
+    public var chosen: Int?
+    /// The message about the first condition that does not hold, or about a wrong answer.
     public var missing: String?
+    /// The explanation of an exercise that is done.
+    public var afterwards: String?
     /// True if the learner decides when the exercise is done.
     public var isOpen = false
     /// The place where the solution runs; nil if it is no command.
     public var place: Step.Place?
+    /// The file to edit there.
+    public var file: String?
     /// Grows when the machines return to an earlier state, which ends all connections to them.
     public var rewinds = 0
     /// The newest message, such as the reason why a solution failed.
     public var notice: String?
+    public var effort = LessonEffort()
 
     public init() {}
+
+    /// All texts that may contain commands or pictures.
+    public var texts: [String] { [goals, text, afterwards].compactMap(\.self) + hints }
 }

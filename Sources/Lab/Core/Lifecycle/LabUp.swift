@@ -64,6 +64,7 @@ public struct LabUp: Sendable {
         state.orchestrator = lab.topology.orchestrator
         state.isLight = lab.topology.isLight
         state.engineVersion = lab.topology.engine?.argument
+        state.seed = lab.topology.seed
         state.isTemporary = lab.isTemporary
         // Save the names before creating machines, so that `lab down` can remove them after a crash.
         state.machines = state.machines + lab.topology.machines.map(\.name).filter { !state.machines.contains($0) }

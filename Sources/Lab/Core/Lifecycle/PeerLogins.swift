@@ -7,7 +7,7 @@ import Processes
 ///
 /// All machines have the lab's own key, which opens nothing else. Host keys are not checked, because machines are recreated under the
 /// same names.
-struct PeerLogins: Sendable {
+package struct PeerLogins: Sendable {
     /// The part of the lab's state.
     struct Record: Codable, Sendable, Equatable {
         var privateKey: String
@@ -22,11 +22,11 @@ struct PeerLogins: Sendable {
 
     let lab: Workspace
 
-    init(_ lab: Workspace) { self.lab = lab }
+    package init(_ lab: Workspace) { self.lab = lab }
 
     /// Configures the running machines if any of them is new or has other settings. A failure is only reported, because the next
     /// `lab up` tries again.
-    func update() async throws {
+    package func update() async throws {
         do {
             try await configure()
         } catch is CancellationError {

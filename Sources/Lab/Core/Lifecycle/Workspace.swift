@@ -4,7 +4,7 @@ import MachineCore
 
 /// A lab together with its machines and its saved state.
 public struct Workspace: Sendable {
-    public let topology: Topology
+    public internal(set) var topology: Topology
     public let file: URL
     public let source: String
     public let fleet: any Fleet
@@ -12,6 +12,9 @@ public struct Workspace: Sendable {
     public var events: LabEvents
     /// True if this command creates the lab, and removes it at its end.
     public var isTemporary = false
+    /// The addresses that new machines get if the lab file names none.
+    var formerAddresses: [String: String] = [:]
+    public var workstation: (any Workstation)?
 
     public init(
         topology: Topology, file: URL, source: String, fleet: any Fleet, store: LabStore, events: @escaping LabEvents = { _ in }
@@ -30,11 +33,12 @@ public struct Workspace: Sendable {
     ///   - orchestrator: replaces that of the lab.
     ///   - isLight: true if the user asks for light machines.
     ///   - engine: replaces the versions of the lab's engines.
+    ///   - seed: chooses a puzzle, unless the lab is up with one.
     public init(
         _ found: LabLocator.Found, fleet: any Fleet, store: LabStore, orchestrator: Orchestrator? = nil, isLight: Bool = false,
-        engine: EngineSource? = nil, events: @escaping LabEvents = { _ in }
+        engine: EngineSource? = nil, seed: Int? = nil, events: @escaping LabEvents = { _ in }
     ) throws {
-        var topology = found.topology
+        var topology = try (store.load(found.topology.name)?.seed ?? seed).map(found.topology.drawn) ?? found.topology
         topology.orchestrator = orchestrator ?? LabState.orchestrator(of: topology, store: store)
         // Another instance probably uses the subnet of the lab file.
         if store.instance != nil { topology.network = nil }
@@ -70,8 +74,10 @@ public struct Workspace: Sendable {
     public var shellEnvironment: [String: String] { fleet.hostEnvironment(with: hostEnvironment) }
 
     /// The request that creates one of the lab's machines.
-    func request(for machine: TopologyMachine) -> CreateRequest {
-        topology.request(for: machine, in: file.deletingLastPathComponent())
+    package func request(for machine: TopologyMachine) -> CreateRequest {
+        var request = topology.request(for: machine, in: file.deletingLastPathComponent())
+        request.address = request.address ?? formerAddresses[machine.name]
+        return request
     }
 
     /// The same lab, without reports of progress.

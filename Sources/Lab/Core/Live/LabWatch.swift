@@ -67,7 +67,10 @@ public struct LabWatch: Sendable {
     /// Reads the swarm from the first manager that answers. Without one, keeps the last known objects.
     private func updateSwarm(_ view: inout LiveLab, _ running: [String]) async {
         let managers = view.machines.filter { $0.role == .manager }.map(\.name)
-        let order = running.filter(managers.contains) + running.filter { !managers.contains($0) }
+        // Of several swarms, that of the first machine is probably the one that a lesson is about.
+        let first = running.prefix(1).filter { name in view.machines.contains { $0.name == name && $0.node == nil } }
+        let others = running.filter { !first.contains($0) }
+        let order = first + others.filter(managers.contains) + others.filter { !managers.contains($0) }
         var state = running.isEmpty ? view.swarm : LiveLab.Swarm.none
         if running.isEmpty, view.machines.contains(where: { $0.node != nil }) { state = .unreachable }
         for name in order {
@@ -84,7 +87,7 @@ public struct LabWatch: Sendable {
                 view.services = services.sorted { ($0.spec.name ?? "") < ($1.spec.name ?? "") }
                 view.tasks = LiveLab.current(tasks).sorted { $0.id < $1.id }
                 view.swarm = .ready
-                return
+                return await findOtherSwarms(&view, running)
             } catch  where "\(error)".contains("does not have a leader") {
                 state = .withoutQuorum
             } catch  where "\(error)".contains("Worker nodes can't be used") {
@@ -101,6 +104,15 @@ public struct LabWatch: Sendable {
             (view.services, view.tasks) = ([], [])
         }
         view.swarm = state
+    }
+
+    /// Notes the state of machines that the swarm does not know, because they may have one of their own.
+    private func findOtherSwarms(_ view: inout LiveLab, _ running: [String]) async {
+        let outside = view.machines.filter { $0.node?.isReady != true && running.contains($0.name) }.map(\.name)
+        let states = await SwarmView.ask(outside, of: lab.fleet) { client in
+            try await withTimeout(.seconds(1)) { try await client.availability() ?? "" }
+        }
+        for index in view.machines.indices { view.machines[index].swarm = states[view.machines[index].name] }
     }
 
     private func listen(to machine: String, _ bell: Bell) -> Task<Void, Never> {

@@ -12,11 +12,13 @@ package struct HostSession: Sendable {
     private let environment: [String: String]
     private let state: AnonymousFile
 
-    static let wrapper = ShellScript(PackageResources.step_begin_sh, PackageResources.session_sh, PackageResources.step_run_sh)
-        .text
+    package static let wrapper = ShellScript(
+        PackageResources.step_begin_sh, PackageResources.session_sh, PackageResources.step_run_sh
+    )
+    .text
 
     /// One line that makes bash stop at the first failure.
-    static let strictness = ShellScript(PackageResources.strict_sh).text
+    package static let strictness = ShellScript(PackageResources.strict_sh).text
 
     /// - Parameters:
     ///   - directory: the initial working directory.
@@ -41,9 +43,16 @@ package struct HostSession: Sendable {
 
     /// Returns the start-up file of an interactive bash that continues this session. Later steps see what was typed there.
     func startUpFile(with fleet: any Fleet) async -> String {
+        Self.startUpFile(state: state.path, direct: await fleet.directAddresses())
+    }
+
+    /// - Parameters:
+    ///   - state: the path of the file with the session.
+    ///   - direct: the addresses that need no proxy.
+    package static func startUpFile(state: String, direct: [String]) -> String {
         """
         [ ! -r ~/.bashrc ] || . ~/.bashrc
-        __lab_state=\(ShellWord.quote(state.path)) __lab_direct=\(ShellWord.quote(await fleet.directAddresses().joined(separator: " ")))
+        __lab_state=\(ShellWord.quote(state)) __lab_direct=\(ShellWord.quote(direct.joined(separator: " ")))
         \(ShellScript(PackageResources.session_sh).text)
         PROMPT_COMMAND=__lab_save
 

@@ -18,6 +18,8 @@ public struct LabRunner: Sendable {
         public var failures: FailureRecorder.Options
         /// Scripts on this computer that run after the steps, each from the same state of the machines.
         public var scripts: [URL]
+        /// Makes the typical mistakes of each exercise before its solution.
+        public var makesMistakes = true
 
         public init(
             continues: Bool = false, only: Pattern? = nil, timeout: Duration? = nil, createsCheckpoints: Bool = false,
@@ -94,8 +96,9 @@ public struct LabRunner: Sendable {
                         try await runner.createCheckpoint(before: number, values)
                     }
                     // Parts of an earlier run may have done a selected step already.
-                    result = try await runner.complete(
-                        step, number: number, values: &values, provesChecks: options.only == nil)
+                    let proofs: StepRunner.Proofs =
+                        options.only != nil ? [] : options.makesMistakes ? [.checks, .mistakes] : .checks
+                    result = try await runner.complete(step, number: number, values: &values, proofs: proofs)
                     // The step may have created machines.
                     if createsMachines, case .run(_, on: .host) = step.action { try await PeerLogins(lab).update() }
                 } catch let error as StepError {

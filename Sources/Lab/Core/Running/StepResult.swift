@@ -24,6 +24,8 @@ public struct StepResult: Sendable, Equatable {
     public var command: String
     /// The output of the last attempt.
     public var output: String
+    /// The commands that have failed without failing the step, in a lesson of another platform.
+    public var failedCommands = 0
     /// The script that this step runs; nil for steps of the lab file.
     public var script: URL?
     /// The saved traces of a failure; nil if there are none.
@@ -53,6 +55,14 @@ public struct StepResult: Sendable, Equatable {
         case .failed(let mismatches): mismatches.map(\.description)
         case .error(let reason): [reason]
         }
+    }
+
+    /// The reason of a failure in the words of the step's command, if it has any.
+    var complaint: String {
+        guard case .failed = verdict,
+            let line = output.nonEmptyLines.last(where: { $0.lowercased().contains("error") }) ?? output.nonEmptyLines.last
+        else { return reasons.first ?? "" }
+        return line
     }
 
     /// The last lines of the output, to fit a terminal.

@@ -2,39 +2,42 @@ import LabFile
 
 /// A check that does not hold, and why.
 struct UnmetCheck: Sendable {
-    var check: Check
+    /// For the author of the lesson.
     var reason: Mismatch
-    /// Why the check could not run, for example because its machine is off.
-    var obstacle: String?
+    /// For the learner. It may refer to variables.
+    var message: LocalizedText
+    /// The last line that the check's command has printed.
+    var output = ""
 }
 
 extension StepRunner {
+    /// The properties of an exercise that a run proves before it does the solution.
+    struct Proofs: OptionSet {
+        let rawValue: Int
+
+        /// The checks do not hold yet. Otherwise they could not tell whether a learner has done the exercise.
+        static let checks = Proofs(rawValue: 1)
+        /// Each typical mistake gets its message.
+        static let mistakes = Proofs(rawValue: 2)
+    }
+
     /// Runs a step and waits until the checks for learners hold, if it has any.
     ///
-    /// - Parameter provesChecks: fails if the checks hold before the solution, because they could not tell whether a learner has done
-    ///   the exercise.
     /// - Throws: `CancellationError` only.
-    func complete(
-        _ step: Step, number: Int, values: inout [String: String], provesChecks: Bool = false
-    ) async throws -> StepResult {
-        let checks = step.exercise?.checks ?? []
-        guard !checks.isEmpty else { return try await run(step, number: number, values: &values) }
+    func complete(_ step: Step, number: Int, values: inout [String: String], proofs: Proofs = []) async throws -> StepResult {
+        guard let exercise = step.exercise, !exercise.checks.isEmpty else {
+            return try await run(step, number: number, values: &values)
+        }
         let start = SuspendingClock.now
-        if provesChecks, step.action.changesMachines {
-            var unused = values
-            if try await firstUnmet(checks, number: number, values: &unused) == nil {
-                let reason = Mismatch(
-                    expected: "a check to fail before the solution",
-                    actual: "all of them hold already: nothing shows that a learner is done")
-                return StepResult(
-                    number: number, name: step.name, line: step.line, verdict: .failed([reason]),
-                    duration: SuspendingClock.now - start)
-            }
+        if let reason = try await disprove(exercise, of: step, number: number, values: values, proofs) {
+            return StepResult(
+                number: number, name: step.name, line: step.line, verdict: .failed([reason]),
+                duration: SuspendingClock.now - start)
         }
         var result = try await run(step, number: number, values: &values)
         guard result.verdict == .passed else { return result }
         let deadline = SuspendingClock.now + (step.until?.within ?? step.timeout)
-        while let unmet = try await firstUnmet(checks, number: number, values: &values) {
+        while let unmet = try await firstUnmet(exercise.checks, number: number, values: &values) {
             guard SuspendingClock.now < deadline, !isOver else {
                 result.verdict = .failed([unmet.reason])
                 break
@@ -46,22 +49,114 @@ extension StepRunner {
         return result
     }
 
+    /// Returns the first proof that fails.
+    private func disprove(
+        _ exercise: Exercise, of step: Step, number: Int, values: [String: String], _ proofs: Proofs
+    ) async throws -> Mismatch? {
+        var values = values
+        // Other platforms have checks for steps in which readers only look around. A step of its own has proved those of a puzzle.
+        if proofs.contains(.checks), step.action.changesMachines, !lab.topology.usesRoot, step.puzzle == nil,
+            try await firstUnmet(exercise.checks, number: number, values: &values) == nil
+        {
+            return Mismatch(
+                expected: "a check to fail before the solution",
+                actual: "all of them hold already: nothing shows that a learner is done")
+        }
+        for mistake in proofs.contains(.mistakes) ? exercise.mistakes : [] {
+            if let reason = try await disprove(mistake, exercise.checks, within: min(step.timeout, .seconds(120)), number, values)
+            {
+                return reason
+            }
+        }
+        return nil
+    }
+
+    private func disprove(
+        _ mistake: TypicalMistake, _ checks: [Check], within limit: Duration, _ number: Int, _ values: [String: String]
+    ) async throws -> Mismatch? {
+        var values = values
+        let name = mistake.step.name
+        let made = try await run(mistake.step, number: number, values: &values)
+        if case .error(let reason) = made.verdict { return Mismatch(expected: "\(name) to run", actual: reason) }
+        let deadline = SuspendingClock.now + limit
+        while true {
+            var captured = values
+            guard let unmet = try await firstUnmet(checks, number: number, values: &captured) else {
+                return Mismatch(expected: "a check to notice \(name)", actual: "all of them hold")
+            }
+            let machines = (try? await lab.machines()) ?? []
+            let messages = (unmet.message.languages.isEmpty ? ["en"] : unmet.message.languages).map {
+                LessonWording(lab.topology, language: $0, values: values, machines: machines).message(unmet)
+            }
+            if messages.contains(where: { $0.contains(mistake.message) }) { break }
+            let reason = Mismatch(
+                expected: "the message after \(name) to contain \(mistake.message.quoted())",
+                actual: "it is \(messages[0].quoted(limit: 400))")
+            guard SuspendingClock.now < deadline, !isOver else { return reason }
+            events(.stepRetrying(number: number, reason))
+            try await Task.sleep(for: .milliseconds(500))
+        }
+        guard let undo = mistake.undo else { return nil }
+        let undone = try await run(undo, number: number, values: &values)
+        return undone.hasFailed ? Mismatch(expected: "\"undo\" of \(name) to succeed", actual: undone.complaint) : nil
+    }
+
     /// Returns the first check that does not hold; nil if all hold. Adds the variables that the checks capture.
     ///
     /// - Throws: `CancellationError` only.
     func firstUnmet(_ checks: [Check], number: Int, values: inout [String: String]) async throws -> UnmetCheck? {
         // A learner may be using the same shell session.
-        let observer = (try? session.copy()).map { StepRunner(lab: lab, session: $0, deadline: deadline) } ?? self
+        var observer = (try? session.copy()).map { StepRunner(lab: lab, session: $0, deadline: deadline) } ?? self
+        observer.isObserver = true
         for check in checks {
-            let (attempt, captured) = try await observer.tryOnce(check.probe, number, values, before: .init())
-            if let error = attempt.error {
-                let reason = Mismatch(expected: "\(check.probe.name) to run", actual: error)
-                return UnmetCheck(check: check, reason: reason, obstacle: error)
+            if let goal = check.goal {
+                if let unmet = try await unmet(check, goal) { return unmet }
+                continue
             }
-            if let reason = attempt.mismatches.first { return UnmetCheck(check: check, reason: reason) }
+            let (attempt, captured) = try await observer.tryOnce(check.probe, number, values, before: .init())
+            if let unmet = await unmet(check, after: attempt) { return unmet }
             values.merge(captured) { $1 }
         }
         return nil
+    }
+
+    private func unmet(_ check: Check, _ goal: SwarmGoal) async throws -> UnmetCheck? {
+        let difference: GoalCheck.Difference?
+        do { difference = try await GoalCheck(lab: lab, goal: goal).difference() } catch {
+            try Task.checkCancellation()
+            difference = .init(message: LessonMessage.failure(error), isObstacle: true)
+        }
+        return difference.map {
+            UnmetCheck(
+                reason: Mismatch(expected: "\(check.probe.name) to hold", actual: "it says: \($0.message["en"])"),
+                message: $0.isObstacle ? $0.message : check.missing ?? $0.message)
+        }
+    }
+
+    private func unmet(_ check: Check, after attempt: Attempt) async -> UnmetCheck? {
+        let own = check.missing ?? LessonMessage.notDone
+        if let error = attempt.error {
+            let machines = (try? await lab.machines()) ?? []
+            var needed = check.probe.references.compactMap { BuiltInVariable($0)?.machine }
+            if case .machine(let name) = check.probe.place { needed.insert(name, at: 0) }
+            // The exercise may be to create the machine.
+            let isAwaited = { (name: String) in
+                lab.topology.machine(name)?.creation == .steps && !machines.contains { $0.name == name }
+            }
+            let obstacle = needed.filter { !isAwaited($0) }.lazy.compactMap { LessonMessage.obstacle(at: $0, among: machines) }
+                .first
+            return UnmetCheck(reason: Mismatch(expected: "\(check.probe.name) to run", actual: error), message: obstacle ?? own)
+        }
+        guard let reason = attempt.mismatches.first else { return nil }
+        var unmet = UnmetCheck(reason: reason, message: own, output: attempt.outcome.output.nonEmptyLines.last ?? "")
+        if attempt.outcome.stderr.contains("does not have a leader") {
+            unmet.message = LessonMessage.noQuorum
+        } else if case .machine(let name) = check.probe.place, attempt.outcome.stderr.contains(#/(?m)^ssh: connect to host/#),
+            attempt.outcome.statuses == [255]
+        {
+            unmet.message = LessonMessage.silent(name)
+        }
+        return unmet
     }
 }
 
@@ -70,7 +165,7 @@ extension Step.Action {
     var hasOutput: Bool {
         switch self {
         case .run, .type: true
-        case .deploy, .upgrade, .fault, .wait, .check, .checkpoint, .rewind, .suspend, .resume: false
+        case .deploy, .upgrade, .fault, .wait, .check, .examine, .checkpoint, .rewind, .suspend, .resume: false
         }
     }
 
@@ -78,7 +173,7 @@ extension Step.Action {
     var changesMachines: Bool {
         switch self {
         case .run, .type, .deploy, .upgrade, .fault, .checkpoint, .rewind, .suspend, .resume: true
-        case .wait, .check: false
+        case .wait, .check, .examine: false
         }
     }
 }

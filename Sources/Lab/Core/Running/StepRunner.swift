@@ -14,6 +14,8 @@ struct StepRunner: Sendable {
     let session: HostSession
     /// The deadline of the whole run.
     let deadline: SuspendingClock.Instant?
+    /// True while the runner does the checks of an exercise, which must not change the learner's session.
+    var isObserver = false
 
     private var topology: Topology { lab.topology }
     var fleet: any Fleet { lab.fleet }
@@ -30,6 +32,7 @@ struct StepRunner: Sendable {
         var command = ""
         /// True after an action that must not be repeated. Further attempts only check the expectations.
         var isDone = false
+        var failedCommands = 0
     }
 
     /// Runs a step until it passes or its deadline expires. Adds captured variables to `values`.
@@ -55,9 +58,11 @@ struct StepRunner: Sendable {
                 try await Task.sleep(for: min(until.every, max(retryDeadline - clock.now, .milliseconds(1))))
                 continue
             }
-            return StepResult(
+            var result = StepResult(
                 number: number, name: step.name, line: step.line, verdict: verdict(attempt, step), duration: clock.now - start,
                 tries: tries, command: attempt.command, output: attempt.outcome.output)
+            result.failedCommands = attempt.failedCommands
+            return result
         }
     }
 
@@ -79,6 +84,13 @@ struct StepRunner: Sendable {
         _ step: Step, _ number: Int, _ values: [String: String], before last: Attempt
     ) async throws -> (Attempt, [String: String]) {
         var attempt = Attempt()
+        if case .examine(let checks, let hold) = step.action {
+            var captured = values
+            let unmet = try await firstUnmet(checks, number: number, values: &captured)
+            let noticed = Mismatch(expected: "a check to notice the breakage", actual: "all of them hold")
+            attempt.mismatches = hold ? unmet.map { [$0.reason] } ?? [] : unmet == nil ? [noticed] : []
+            return (attempt, captured)
+        }
         do {
             let captured = values
             let values = try await withBuiltIns(values, for: step.references)
@@ -130,8 +142,8 @@ struct StepRunner: Sendable {
         _ step: Step, _ progress: Checkpoint.Progress, _ fill: @escaping Fill, _ attempt: inout Attempt
     ) async throws {
         switch step.action {
-        case .check: break
-        case .type(let commands): try await type(commands.map { .init(try fill($0.text), on: $0.place) }, step, &attempt)
+        case .check, .examine: break
+        case .type(let commands): try await type(commands, step, fill, &attempt)
         case .wait(let duration): try await Task.sleep(for: duration)
         case .checkpoint(let name):
             attempt.command = "lab checkpoint \(topology.name) \(name)"
@@ -220,14 +232,19 @@ struct StepRunner: Sendable {
         }
         let timeout = timeout(of: step)
         do {
-            let result = try await limit.run(gather) { [isStrict = topology.isStrict] output in
+            let result = try await limit.run(gather) { [isStrict = topology.isStrict] output -> CommandResult in
                 switch place {
                 case .host:
-                    try await session.run(
+                    if let workstation = lab.workstation, isObserver || step.exercise != nil {
+                        return try await workstation.run(
+                            command, isStrict: isStrict, changesSession: !isObserver, input: input, timeout: timeout,
+                            output: output)
+                    }
+                    return try await session.run(
                         command, with: fleet, isStrict: isStrict, scriptValues: scriptValues, input: input, timeout: timeout,
                         output: output)
                 case .machine(let name):
-                    try await fleet.run(
+                    return try await fleet.run(
                         isStrict ? "\(HostSession.strictness); \(command)" : command, on: name, input: input, timeout: timeout,
                         output: output)
                 }

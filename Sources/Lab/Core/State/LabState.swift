@@ -13,6 +13,8 @@ public struct LabState: Codable, Sendable, Equatable {
     public var isLight: Bool
     /// The value of `--engine-version` with which the lab came up.
     public var engineVersion: String?
+    /// The seed that has chosen the lab's puzzle.
+    public var seed: Int?
     /// The machines that `lab down` removes. Recorded before they are created.
     public var machines: [String]
     public var created: Date
@@ -53,6 +55,7 @@ public struct LabState: Codable, Sendable, Equatable {
         orchestrator = try values.decode(Orchestrator.self, forKey: .orchestrator)
         isLight = try values.decodeIfPresent(Bool.self, forKey: .isLight) ?? false
         engineVersion = try values.decodeIfPresent(String.self, forKey: .engineVersion)
+        seed = try values.decodeIfPresent(Int.self, forKey: .seed)
         machines = try values.decode([String].self, forKey: .machines)
         created = try values.decode(Date.self, forKey: .created)
         isComplete = try values.decode(Bool.self, forKey: .isComplete)

@@ -4,7 +4,7 @@ import Foundation
 public struct Fault: Sendable {
     /// The word for each kind of fault, in lab files and for `lab fault`.
     public enum Verb: String, Sendable, Codable, CaseIterable {
-        case kill, stop, start, cut, slow, fill, clock, pause, heal
+        case kill, stop, start, cut, block, mtu, slow, fill, clock, pause, heal
 
         public var kind: any FaultKind.Type {
             switch self {
@@ -12,6 +12,8 @@ public struct Fault: Sendable {
             case .stop: StopFault.self
             case .start: StartFault.self
             case .cut: CutFault.self
+            case .block: BlockFault.self
+            case .mtu: MTUFault.self
             case .slow: SlowFault.self
             case .fill: FillFault.self
             case .clock: ClockFault.self

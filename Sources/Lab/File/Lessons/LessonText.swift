@@ -9,8 +9,14 @@ public struct LessonText: Sendable, Equatable {
         /// Text that keeps its lines, such as output or a table.
         case verbatim(String)
         /// A command for the learner; without a place, for the shell in use.
-        case command(String, on: Step.Place?)
+        case command(String, on: Step.Place?, marks: Marks = [])
+        /// The beginning of a folded section, with its title.
+        case fold(String)
+        case foldEnd
     }
+
+    /// The words behind a command's place, which stand for the properties of ``TypedCommand``.
+    public typealias Marks = Set<String>
 
     public let blocks: [Block]
 
@@ -26,6 +32,11 @@ public struct LessonText: Sendable, Equatable {
         if case .heading(let title) = blocks.first { title } else { nil }
     }
 
+    /// Returns the commands in order, also folded ones.
+    ///
+    /// - Parameter place: for commands that name none.
+    public func commands(on place: Step.Place) -> [TypedCommand] { blocks.compactMap { $0.command(on: place) } }
+
     /// Removes the title from a text.
     package static func body(of markdown: String) -> String {
         let text = markdown.drop(while: \.isWhitespace)
@@ -33,10 +44,11 @@ public struct LessonText: Sendable, Equatable {
         return String(text.drop { !$0.isNewline }.drop(while: \.isNewline))
     }
 
-    /// Formats a command so that it is read as ``Block/command(_:on:)``.
+    /// Formats a command so that it is read as ``Block/command(_:on:marks:)``.
     package static func block(_ command: TypedCommand) -> String {
         let place = if case .machine(let name) = command.place { name } else { "host" }
-        return "\n\n" + fenced(command.text, info: "bash on=\(place)") + "\n\n"
+        let marks = (command.isSecondShell ? " second" : "") + (command.interrupts ? " interrupt" : "")
+        return "\n\n" + fenced(command.text, info: "bash on=\(place)\(marks)") + "\n\n"
     }
 
     /// Encloses a text in a fence that nothing in it can end.
@@ -67,11 +79,36 @@ public struct LessonText: Sendable, Equatable {
             if mark.count >= 3, mark.first == "`" || mark.first == "~" {
                 finish()
                 fence = (mark, indentation, text.dropFirst(mark.count))
-            } else if text.isEmpty {
+            } else {
+                for part in InlineHTML.parts(of: text) { read(part, indentation: indentation) }
+            }
+        }
+
+        private mutating func read(_ part: InlineHTML.Part, indentation: Int) {
+            guard case .text(let text) = part else {
+                finish()
+                isAfterBlank = true
+                switch part {
+                case .details: blocks.append(.fold(""))
+                case .summary(let title) where blocks.last == .fold(""): blocks[blocks.count - 1] = .fold(title)
+                case .detailsEnd: blocks.append(.foldEnd)
+                default: break
+                }
+                return
+            }
+            readText(text.drop { $0 == " " }, indentation: indentation)
+        }
+
+        private mutating func readText(_ text: Substring, indentation: Int) {
+            let mark = text.prefix { $0 == text.first }
+            if text.isEmpty || text == ">" {
                 finish()
             } else if mark.first == "#", mark.count <= 6, text.dropFirst(mark.count).first == " " {
                 finish()
                 blocks.append(.heading(LessonText.plain(text.dropFirst(mark.count).drop { $0 == " " })))
+            } else if text.first == ">", Self.item(text.dropFirst().drop { $0 == " " }) != nil {
+                finish()
+                lines.append(text)
             } else if text.first == "|" {
                 if case .verbatim(let table) = blocks.last, lines.isEmpty, table.first == "|" {
                     blocks[blocks.count - 1] = .verbatim("\(table)\n\(text)")
@@ -109,7 +146,8 @@ public struct LessonText: Sendable, Equatable {
             let words = code.info.split(separator: " ")
             guard let language = words.first, LessonText.shells.contains(language) else { return blocks.append(.verbatim(text)) }
             let place = words.dropFirst().first { $0.hasPrefix("on=") }?.dropFirst(3)
-            blocks.append(.command(text, on: place.map { $0 == "host" ? .host : .machine(String($0)) }))
+            let marks = Marks(words.map(String.init)).intersection(["second", "interrupt"])
+            blocks.append(.command(text, on: place.map { $0 == "host" ? .host : .machine(String($0)) }, marks: marks))
         }
 
         private static func item(_ text: Substring) -> (String, Substring)? {
@@ -118,6 +156,20 @@ public struct LessonText: Sendable, Equatable {
         }
     }
 
-    /// Removes the marks for bold text and code.
-    package static func plain(_ text: Substring) -> String { String(text).replacing("**", with: "").replacing("`", with: "") }
+    /// Removes the marks for bold text, code and links.
+    package static func plain(_ text: Substring) -> String {
+        String(text).replacing(#/!?\[([^\]]*)\]\([^)]*\)/#) { $0.1 }.replacing("**", with: "").replacing("`", with: "")
+    }
+}
+
+extension LessonText.Block {
+    /// Returns nil for other blocks than commands.
+    ///
+    /// - Parameter place: for a command that names none.
+    public func command(on place: Step.Place) -> TypedCommand? {
+        guard case .command(let text, let named, let marks) = self else { return nil }
+        var command = TypedCommand(text, on: named ?? place)
+        (command.isSecondShell, command.interrupts) = (marks.contains("second"), marks.contains("interrupt"))
+        return command
+    }
 }

@@ -12,6 +12,7 @@ public struct LocalizedText: Sendable, Equatable, ExpressibleByStringLiteral {
     public init(_ text: String) { versions = [Version(text: text)] }
     public init(stringLiteral text: String) { self.init(text) }
     init(versions: [Version]) { self.versions = versions }
+    package init(en: String, fr: String) { versions = [Version(language: "en", text: en), Version(language: "fr", text: fr)] }
 
     /// The languages of the text; empty if it serves all readers.
     public var languages: [String] { versions.compactMap(\.language) }

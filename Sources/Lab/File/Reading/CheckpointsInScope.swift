@@ -27,7 +27,7 @@ struct CheckpointsInScope {
         case .fault: return conflict.map { "step \(number) is a fault \($0)" }
         case .upgrade: return conflict.map { "step \(number) upgrades engines \($0)" }
         case .deploy: return conflict.map { "step \(number) deploys a stack \($0)" }
-        case .run, .wait, .check, .type: return nil
+        case .run, .wait, .check, .examine, .type: return nil
         }
     }
 }

@@ -15,10 +15,13 @@ struct LabFileReader {
         let orchestrator = lab.choice("orchestrator", Orchestrator.self) ?? .swarmd
         let named = readMachines(lab)
         let network = AddressPlan(machines: named, findings: findings).check(in: readNetwork(lab))
-        let variables = readVariables(lab)
+        let choices = readVariables(lab)
+        let variables = choices.compactMapValues(\.first)
         var topology = Topology(
             name: name, summary: lab.localizedText("description") ?? "", orchestrator: orchestrator, network: network,
             machines: named.map(\.machine), variables: variables)
+        topology.choices = choices.filter { $0.value.count > 1 }
+        topology.syllabus = readSyllabus(lab)
         topology.images = lab.strings("images") ?? []
         topology.imageOrder = lab.bool("standIns") == true ? .standInsFirst : .publicFirst
         topology.isStrict = lab.bool("strict") ?? false
@@ -48,16 +51,31 @@ struct LabFileReader {
         return subnet
     }
 
-    private func readVariables(_ lab: MappingReader) -> [String: String] {
+    /// Returns the values that each constant can have.
+    private func readVariables(_ lab: MappingReader) -> [String: [String]] {
         guard let node = lab["variables"] else { return [:] }
-        var variables: [String: String] = [:]
+        var variables: [String: [String]] = [:]
         for (name, value) in findings.pairs(node, "\"variables\"") {
             if !Names.isVariable(name) {
                 findings.error(value, "\"\(name)\" is not a valid variable name: \(Names.variableRule)")
             }
-            variables[name] = findings.string(value, "variable \"\(name)\"") ?? ""
+            if value.sequence?.isEmpty == true { findings.error(value, "variable \"\(name)\" has no value") }
+            let values = findings.strings(value, "variable \"\(name)\"")
+            variables[name] = values.isEmpty ? [""] : values
         }
         return variables
+    }
+
+    private func readSyllabus(_ lab: MappingReader) -> Syllabus {
+        var syllabus = Syllabus()
+        guard let lesson = lab.mapping("lesson", "\"lesson\"", keys: LabKeys.lesson) else { return syllabus }
+        syllabus.title = lesson.localizedText("title")
+        syllabus.order = lesson.integer("order", in: 0...10_000)
+        syllabus.level = lesson.choice("level", Syllabus.Level.self)
+        syllabus.duration = lesson.duration("duration")
+        syllabus.goals = lesson.localizedText("goals")
+        syllabus.summary = lesson.localizedText("summary")
+        return syllabus
     }
 }
 
@@ -267,9 +285,12 @@ extension LabFileReader {
         var variables = VariablesInScope(topology: topology)
         var checkpoints = CheckpointsInScope()
         var uncertain: [String: Node] = [:]
-        return sequence.enumerated().compactMap { index, node in
-            guard let step = StepReader(findings, topology, variables).read(node, number: index + 1) else { return nil }
-            for name in step.references + (step.exercise?.references ?? []) {
+        var puzzles = 0
+        return sequence.enumerated().flatMap { index, node -> [Step] in
+            let steps = StepReader(findings, topology, variables).read(node, number: index + 1, puzzle: puzzles)
+            guard let step = steps.last else { return [] }
+            if step.puzzle != nil { puzzles += 1 }
+            for name in steps.flatMap(\.references) + (step.exercise?.references ?? []) {
                 guard let source = uncertain.removeValue(forKey: name) else { continue }
                 findings.error(
                     source,
@@ -283,7 +304,7 @@ extension LabFileReader {
                 uncertain[capture.variable] = nil
             }
             if let problem = checkpoints.record(step.action, number: index + 1) { findings.error(node, problem) }
-            return step
+            return steps
         }
     }
 }

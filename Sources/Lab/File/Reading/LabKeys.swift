@@ -2,7 +2,7 @@
 enum LabKeys {
     static let lab = [
         "name", "description", "orchestrator", "network", "defaults", "groups", "managers", "workers", "machines", "variables",
-        "fileServer", "images", "standIns", "strict", "steps",
+        "fileServer", "images", "standIns", "strict", "lesson", "steps",
     ]
     static let settings = [
         "memory", "cpus", "disk", "driver", "engine", "labels", "availability", "role", "create", "disks", "folders", "networks",
@@ -13,17 +13,27 @@ enum LabKeys {
     static let engine = ["labels", "options", "insecureRegistries", "registryMirrors", "env", "version"]
     static let provision = ["packages", "files", "run"]
     static let card = ["subnet", "mtu", "ip"]
-    static let step = [
-        "name", "on", "run", "input", "deploy", "upgrade", "fault", "wait", "checkpoint", "rewind", "suspend", "resume", "expect",
-        "until",
-        "repeat",
-        "capture", "onFailure", "timeout", "text", "hint", "check",
-    ]
+    static let step =
+        [
+            "name", "on", "run", "input", "deploy", "upgrade", "fault", "wait", "checkpoint", "rewind", "suspend", "resume",
+            "expect",
+            "until",
+            "repeat",
+            "capture", "onFailure", "timeout", "proof", "files", "text",
+        ] + exercise
+    /// These need a text.
+    static let exercise = ["hint", "check", "mistakes", "answers", "afterwards", "break"]
     /// A step has at most one of these.
     static let actions = ["run", "deploy", "upgrade", "fault", "wait", "checkpoint", "rewind", "suspend", "resume"]
     static let deploy = ["files", "name"]
     static let upgrade = ["to", "machines", "drain", "maxFailures"]
-    static let check = ["on", "run", "input", "expect", "capture", "timeout", "missing"]
+    static let lesson = ["title", "order", "level", "duration", "goals", "summary"]
+    static let check = ["on", "missing", "exists"] + commandCheck + serviceCheck + nodeCheck
+    static let commandCheck = ["run", "input", "expect", "capture", "timeout"]
+    static let serviceCheck = ["service", "mode", "image", "replicas", "ports", "networks"]
+    static let nodeCheck = ["node", "state", "role", "availability", "labels"]
+    static let mistake = ["on", "run", "says", "undo"]
+    static let answer = ["text", "right", "why"]
     static let fault = Fault.Verb.allCases.map(\.rawValue) + Fault.Setting.all.map(\.name)
     static let expect = Expectation.Key.allCases.map(\.rawValue)
     static let until = ["within", "every"]
@@ -37,5 +47,6 @@ enum LabKeys {
         "lab": lab, "settings": settings, "machine": machine, "set": set, "engine": engine, "step": step, "check": check,
         "fault": fault, "expect": expect, "count": CountExpectation.keys, "until": until, "repeat": `repeat`, "capture": capture,
         "captureTable": captureTable, "deploy": deploy, "upgrade": upgrade, "provision": provision, "card": card,
+        "lesson": lesson, "mistake": mistake, "answer": answer,
     ]
 }

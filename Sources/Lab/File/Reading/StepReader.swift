@@ -1,4 +1,5 @@
 import MachineCore
+import Processes
 import Yams
 
 /// Reads a step of a lab file.
@@ -13,8 +14,28 @@ struct StepReader {
         self.variables = variables
     }
 
-    func read(_ node: Node, number: Int) -> Step? {
-        guard let reader = MappingReader(node, what: "step \(number)", keys: LabKeys.step, findings: findings) else { return nil }
+    /// Reads a step of `steps`, and returns it behind the steps that prepare it: those of `break` and `files`.
+    ///
+    /// - Parameter puzzle: the number that the step gets if it has `break`.
+    func read(_ node: Node, number: Int, puzzle: Int) -> [Step] {
+        guard let reader = MappingReader(node, what: "step \(number)", keys: LabKeys.step, findings: findings) else { return [] }
+        var step = read(reader, number: number)
+        let exercises = ExerciseReader(steps: self, reader: reader)
+        step.exercise = exercises.read(solution: step)
+        let files = readFiles(reader, of: step)
+        step.exercise?.file = files.first?.path
+        step.isProof = reader.bool("proof") ?? false
+        if step.isProof, let key = ["text", "capture", "files"].first(where: reader.has) {
+            findings.error(
+                reader.keyNode(key), "\(reader.what) is a \"proof\", which lessons leave out, so it cannot have \"\(key)\"")
+        }
+        var steps = exercises.breakage(of: step) + files.map(\.step) + [step]
+        if reader.has("break") { for index in steps.indices { steps[index].puzzle = puzzle } }
+        return steps
+    }
+
+    /// Reads the keys that concern no learner.
+    func read(_ reader: MappingReader, number: Int) -> Step {
         let action = readAction(reader)
         let isRun = if case .run = action { true } else { false }
         if !isRun, action != nil {
@@ -31,17 +52,32 @@ struct StepReader {
         }
         var step = Step(
             name: reader.has("name") ? reader.string("name") ?? "" : Self.defaultName(of: action, number: number),
-            line: node.mark?.line ?? 0, action: action ?? .check)
+            line: reader.node.mark?.line ?? 0, action: action ?? .check)
         readOutcome(reader, isRun: isRun || action == nil, into: &step)
         step.until = readUntil(reader)
         step.repetition = readRepetition(reader)
         step.onFailure = reader.choice("onFailure", Step.OnFailure.self) ?? .stop
-        step.exercise = readExercise(reader, solution: action)
         return step
     }
 
+    /// Reads `files`, and returns a step that writes each.
+    private func readFiles(_ reader: MappingReader, of step: Step) -> [(path: String, step: Step)] {
+        guard let node = reader["files"] else { return [] }
+        guard case .machine(let machine) = step.place else {
+            findings.error(reader.keyNode("files"), "\"files\" of \(reader.what) needs a \"run\" on a machine")
+            return []
+        }
+        return findings.pairs(node, "\"files\" of \(reader.what)").compactMap { path, value in
+            guard let content = findings.string(value, "file \"\(path)\" of \(reader.what)") else { return nil }
+            checkReferences(content, value)
+            let word = VariableText.escaped(ShellWord.quote(String(path.trimmingPrefix("~/"))))
+            let action = Step.Action.run("mkdir -p -- \"$(dirname -- \(word))\" && cat >\(word)", on: .machine(machine))
+            return (path, Step(name: "\(step.name): write \(path)", line: value.mark?.line ?? 0, action: action, input: content))
+        }
+    }
+
     /// Reads the keys that steps and checks have in common.
-    private func readOutcome(_ reader: MappingReader, isRun: Bool, into step: inout Step) {
+    func readOutcome(_ reader: MappingReader, isRun: Bool, into step: inout Step) {
         step.input = reader.string("input")
         if step.input != nil, let node = reader["input"] { checkReferences(step.input ?? "", node) }
         if let expect = reader["expect"] { step.expect = ExpectationReader(self).read(expect, of: reader.what, isRun: isRun) }
@@ -95,7 +131,7 @@ struct StepReader {
         }
     }
 
-    private func readRun(_ reader: MappingReader) -> Step.Action? {
+    func readRun(_ reader: MappingReader) -> Step.Action? {
         guard let command = reader.string("run"), let node = reader["run"] else { return nil }
         checkReferences(command, node)
         findings.checkTypography(ofCommand: node)
@@ -153,7 +189,7 @@ struct StepReader {
         return mapping.contains { Expectation.Key(rawValue: $0.key.scalar?.string ?? "")?.needsCommand == false }
     }
 
-    private func readPlace(_ reader: MappingReader) -> Step.Place? {
+    func readPlace(_ reader: MappingReader) -> Step.Place? {
         guard reader.has("on") else {
             findings.error(reader.node, "\(reader.what) does not say where it runs; add on: host or on: MACHINE")
             return nil
@@ -163,7 +199,7 @@ struct StepReader {
         return machine(place, node, reader.what).map { .machine($0) }
     }
 
-    private func machine(_ name: String, _ node: Node, _ what: String) -> String? {
+    func machine(_ name: String, _ node: Node, _ what: String) -> String? {
         if topology.machine(name) != nil { return name }
         let meant = Spelling.closest(to: name, among: topology.machines.map(\.name) + ["host"])
         findings.error(node, "\(what): the lab has no machine \"\(name)\"" + (meant.map { "; did you mean \"\($0)\"?" } ?? ""))
@@ -211,7 +247,7 @@ struct StepReader {
         case .rewind(let name): "rewind \(name)"
         case .suspend: "suspend"
         case .resume: "resume"
-        case .check, .type, nil: "step \(number)"
+        case .check, .type, .examine, nil: "step \(number)"
         }
     }
 }
@@ -305,92 +341,4 @@ extension StepReader {
             return (try? MachineSelection(name).machines(of: topology)) ?? []
         }
     }
-}
-
-/// Reads what a step says to learners: `text`, `hint` and `check`.
-extension StepReader {
-    /// - Returns: nil for a step without text, which `lab` does itself.
-    private func readExercise(_ reader: MappingReader, solution: Step.Action?) -> Exercise? {
-        guard reader.has("text") else {
-            for key in ["hint", "check"] where reader.has(key) {
-                findings.error(
-                    reader.keyNode(key), "\"\(key)\" of \(reader.what) needs a \"text\"; without one, lab does the step itself")
-            }
-            return nil
-        }
-        guard let node = reader["text"], let text = findings.localizedText(node, "\"text\" of \(reader.what)") else { return nil }
-        let hasCommand = if case .run = solution { true } else { false }
-        for version in text.versions { checkReferences(version.text, node, hasSolution: hasCommand) }
-        let exercise = Exercise(text, hints: readHints(reader), checks: readChecks(reader))
-        let translated = [(reader.raw("hint"), exercise.hints), (reader.raw("check"), exercise.checks.compactMap(\.missing))]
-        for (node, texts) in translated {
-            let languages = Set(text.languages)
-            guard let node,
-                let part = texts.first(where: { !Set($0.languages).isSuperset(of: languages) && !$0.languages.isEmpty })
-            else { continue }
-            let missing = languages.subtracting(part.languages).sorted().joined(separator: ", ")
-            findings.warning(node, "\(reader.what) has a text in \(missing), but not all of its hints and messages have")
-        }
-        return exercise
-    }
-
-    private func checkReferences(_ text: String, _ node: Node, hasSolution: Bool) {
-        let solution = "${\(Exercise.solutionVariable)}"
-        if hasSolution { return checkReferences(text.replacing(solution, with: ""), node) }
-        guard VariableText(text).references.contains(Exercise.solutionVariable),
-            topology.variables[Exercise.solutionVariable] == nil
-        else { return checkReferences(text, node) }
-        findings.error(node, "\(solution) stands for the command of the step, but the step has no \"run\"")
-    }
-
-    /// Reads one hint or a list of them, or a mapping from languages to either.
-    private func readHints(_ reader: MappingReader) -> [LocalizedText] {
-        guard let node = reader["hint"] else { return [] }
-        let what = "\"hint\" of \(reader.what)"
-        let hints: [LocalizedText]
-        switch node {
-        case .sequence(let sequence): hints = sequence.compactMap { findings.localizedText($0, "an entry of \(what)") }
-        case .mapping:
-            let byLanguage = findings.languages(node, what).map { ($0, findings.strings($1, what)) }
-            hints = (0..<(byLanguage.map(\.1.count).max() ?? 0)).map { index in
-                LocalizedText(
-                    versions: byLanguage.compactMap { language, texts in
-                        texts.indices.contains(index) ? .init(language: language, text: texts[index]) : nil
-                    })
-            }
-        default: hints = findings.localizedText(node, what).map { [$0] } ?? []
-        }
-        for version in hints.flatMap(\.versions) { checkReferences(version.text, node) }
-        return hints
-    }
-
-    /// Reads one check or a list of them.
-    private func readChecks(_ reader: MappingReader) -> [Check] {
-        guard let node = reader["check"] else { return [] }
-        guard case .sequence(let sequence) = node else {
-            return readCheck(node, "\"check\" of \(reader.what)").map { [$0] } ?? []
-        }
-        return sequence.enumerated().compactMap { readCheck($1, "check \($0 + 1) of \(reader.what)") }
-    }
-
-    private func readCheck(_ node: Node, _ what: String) -> Check? {
-        guard let reader = MappingReader(node, what: what, keys: LabKeys.check, findings: findings) else { return nil }
-        let isRun = reader.has("run")
-        guard isRun || reader.has("expect") else {
-            findings.error(node, "\(what) examines nothing: it needs \"run\", or an \"expect\" with \"http\"")
-            return nil
-        }
-        var probe = Step(name: what, line: node.mark?.line ?? 0, action: .check, timeout: Self.probeTimeout)
-        if isRun {
-            guard let action = readRun(reader) else { return nil }
-            probe.action = action
-        }
-        readOutcome(reader, isRun: isRun, into: &probe)
-        let missing = reader["missing"].flatMap { findings.localizedText($0, "\"missing\" of \(what)") }
-        if let missing, let node = reader["missing"] { for version in missing.versions { checkReferences(version.text, node) } }
-        return Check(probe, missing: missing)
-    }
-
-    /// A check is repeated anyway.
-    private static let probeTimeout = Duration.seconds(60)
 }

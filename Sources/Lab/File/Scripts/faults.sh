@@ -21,6 +21,10 @@ check_disk() {
     [[ -r $DISK_NUMBERS && -e /sys/fs/cgroup/system.slice/io.max ]] || fail 'the machine has another disk than those of lab'
 }
 
+replace_table() { # NAME DEFINITION of nft, which may be empty
+    printf '%s\n' "table inet $1" "delete table inet $1" "$2" | nft -f -
+}
+
 # The kernel keeps 15 characters of a process's name.
 check_process() { # NAME
     systemctl is-active --quiet "$1" || pgrep -x -- "${1:0:15}" >/dev/null || fail "there is neither a unit nor a process \"$1\""

@@ -22,13 +22,15 @@ public struct Step: Sendable, Equatable {
         case check
         /// Commands that a learner types into open shells. Only lessons of other platforms have such steps.
         case type([TypedCommand])
+        /// Passes if all checks hold, or else if one does not. Only puzzles have such steps.
+        case examine([Check], hold: Bool)
 
         /// Why the action needs virtual machines; nil if containers can do it, too.
         package var conflictWithContainers: String? {
             switch self {
             case .suspend, .resume: "the memory of containers cannot be saved"
             case .fault(let fault): fault.conflictWithContainers
-            case .run, .deploy, .upgrade, .checkpoint, .rewind, .wait, .check, .type: nil
+            case .run, .deploy, .upgrade, .checkpoint, .rewind, .wait, .check, .type, .examine: nil
             }
         }
     }
@@ -51,6 +53,10 @@ public struct Step: Sendable, Equatable {
     public var exercise: Exercise?
     /// True for a script of `lab run --each`.
     public var isScript = false
+    /// True if the step only proves something for `lab run`. Lessons leave it out.
+    public var isProof = false
+    /// The number of the puzzle that this step breaks, examines or repairs, starting at 0.
+    public var puzzle: Int?
 
     public static let defaultTimeout = Duration.seconds(300)
 
@@ -69,6 +75,15 @@ public struct Step: Sendable, Equatable {
         self.captures = captures
         self.onFailure = onFailure
         self.timeout = timeout
+    }
+
+    /// The machine or host that runs the step's command; nil for other actions.
+    public var place: Place? {
+        switch action {
+        case .run(_, let place): place
+        case .type(let commands): commands.first?.place
+        default: nil
+        }
     }
 
     /// All variables in the texts of the step.

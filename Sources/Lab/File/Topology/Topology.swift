@@ -24,6 +24,11 @@ public struct Topology: Sendable {
     public var isStrict = false
     /// Constants for `${name}` in steps.
     public var variables: [String: String]
+    /// The constants that have several values, of which a seed chooses one.
+    public var choices: [String: [String]] = [:]
+    /// The seed that has chosen the puzzle and the constants.
+    public private(set) var seed: Int?
+    public var syllabus = Syllabus()
     public var steps: [Step]
 
     public init(
@@ -69,6 +74,44 @@ public struct Topology: Sendable {
 
     /// True if the lab has exercises for learners.
     public var isLesson: Bool { steps.contains { $0.exercise != nil } }
+
+    /// True if a learner needs a shell on the host.
+    public var usesHostShell: Bool {
+        steps.contains { step in
+            guard let exercise = step.exercise else { return false }
+            let commands = LessonText(exercise.text["en"]).commands(on: .machine(""))
+            return step.place == .host || commands.contains { $0.place == .host }
+        }
+    }
+
+    /// The number of exercises that begin with a broken swarm. A learner gets one of them.
+    public var puzzles: Int { Set(steps.compactMap(\.puzzle)).count }
+
+    /// True if a seed changes the lab.
+    public var isVariable: Bool { puzzles > 0 || !choices.isEmpty }
+
+    /// Returns the lab with one puzzle, and one value of each constant. Consecutive seeds give different puzzles.
+    public func drawn(by seed: Int) -> Topology {
+        guard isVariable else { return self }
+        var lab = self
+        lab.seed = seed
+        let count = max(1, puzzles)
+        // The seed 1 gives the first puzzle, and the first values.
+        let (round, puzzle) = Int((seed &- 1).magnitude % 1_000_000).quotientAndRemainder(dividingBy: count)
+        lab.steps.removeAll { $0.puzzle != nil && $0.puzzle != puzzle }
+        for (name, values) in choices { lab.variables[name] = values[(round + puzzle) % values.count] }
+        return lab
+    }
+
+    /// Warnings about checks that cannot tell a learner what is missing.
+    public var silentChecks: [Diagnostic] {
+        let checks: [Check] = steps.flatMap { $0.exercise?.checks ?? [] }
+        return checks.filter { $0.missing == nil && $0.goal == nil }.map {
+            Diagnostic(
+                .warning, line: $0.probe.line, column: 1,
+                "\($0.probe.name) has no \"missing\", so a learner is not told what to do")
+        }
+    }
 
     /// The languages in which the exercises are written.
     public var languages: [String] { steps.lazy.compactMap { $0.exercise?.text.languages }.first { !$0.isEmpty } ?? [] }

@@ -4,6 +4,13 @@ package enum BuiltInVariable: Equatable {
     case machineAddress(String)
     case machineURL(String)
 
+    package var machine: String? {
+        switch self {
+        case .labName: nil
+        case .machineAddress(let name), .machineURL(let name): name
+        }
+    }
+
     /// Parses `lab.name`, `machine.NAME.ip` and `machine.NAME.url`.
     package init?(_ name: String) {
         if name == "lab.name" { self = .labName; return }

@@ -37,7 +37,7 @@ package struct VariableText {
     }
 
     /// Escapes a text, so that it contains no references.
-    static func escaped(_ text: String) -> String { text.replacing("${", with: "$${") }
+    package static func escaped(_ text: String) -> String { text.replacing("${", with: "$${") }
 
     package var references: [String] {
         parts.compactMap { part in

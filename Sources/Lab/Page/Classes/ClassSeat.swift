@@ -13,6 +13,8 @@ actor ClassSeat {
         case allow, refuse
         /// Either ends it.
         case end
+        /// The student asks for the trainer, or no longer needs them.
+        case help, helped
     }
 
     enum Role: String, Sendable { case student, trainer }
@@ -37,6 +39,7 @@ actor ClassSeat {
         var isWatched: Bool
         /// True while the lab returns to its beginning because the trainer wants it.
         var isReset: Bool
+        var needsHelp: Bool
         var guest: Guest?
         var language: String
         /// The addresses of the other hosts, in case that this one fails.
@@ -47,6 +50,7 @@ actor ClassSeat {
     private(set) var student: ClassRoster.Student
     private(set) var status: ClassStatus.Seat
     private let queue: ClassQueue
+    private let proxy: ServiceProxy?
     private let open: @Sendable () async throws -> Workspace
     private let language: String
     private var hosts: [String] = []
@@ -69,10 +73,12 @@ actor ClassSeat {
     ///   - open: finds the lab and its machines.
     init(
         _ student: ClassRoster.Student, status: ClassStatus.Seat?, language: String, queue: ClassQueue,
+        proxy: ServiceProxy? = nil,
         open: @escaping @Sendable () async throws -> Workspace
     ) {
         self.student = student
         self.queue = queue
+        self.proxy = proxy
         self.open = open
         self.language = language
         self.status = status ?? .init(number: student.number, finishedSteps: student.finishedSteps)
@@ -84,7 +90,12 @@ actor ClassSeat {
 
     /// Keeps the lab up until the task is cancelled.
     func run() async {
-        defer { Task { await queue.dismiss(student.number) } }
+        defer {
+            Task {
+                await queue.dismiss(student.number)
+                await lab?.workstation?.disconnect()
+            }
+        }
         while !Task.isCancelled {
             await queue.expect(student.number)
             let work = Task { try await keepUp() }
@@ -135,7 +146,7 @@ actor ClassSeat {
         let lab = ClassLab(workspace)
         self.lab = lab
         var options = LivePage.Options(language: language, hasLesson: workspace.topology.isLesson, pausesWithoutClients: true)
-        options.maxCheckpoints = 6
+        (options.maxCheckpoints, options.proxy) = (6, proxy)
         options.beginUndo = { [weak self, queue, number = student.number] in
             await self?.setReturning(true)
             do {
@@ -150,8 +161,7 @@ actor ClassSeat {
             }
         }
         options.followLesson = { [weak self] in await self?.follow($0) }
-        let shells = workspace.topology.machines.map { PageShell.student(of: lab.lab, on: $0.name) }
-        page = LivePage(lab.lab, shells: shells, options: options, state: state)
+        page = LivePage(lab.lab, shells: lab.shells, options: options, state: state)
         return lab
     }
 
@@ -173,7 +183,9 @@ actor ClassSeat {
         status.exercises = view.exercises.count
         let title = view.current.map { view.exercises[$0].title } ?? ""
         let exercise = view.current.map { $0 + 1 }
-        if exercise != status.exercise { status.since = Date() }
+        if exercise != status.exercise { (status.since, status.helpSince) = (Date(), nil) }
+        (status.missing, status.effort) = (view.missing.map { String($0.prefix(500)) }, view.effort)
+        status.shown = view.exercises.indices.filter { view.exercises[$0].isSolved }.map { $0 + 1 }
         (status.exercise, status.title) = (exercise, title)
         switch view.phase {
         case .stuck(let reason): status.detail = reason
@@ -185,7 +197,10 @@ actor ClassSeat {
 
     private func setReturning(_ isReturning: Bool) async {
         self.isReturning = isReturning
-        if !isReturning { isReset = false }
+        if !isReturning {
+            isReset = false
+            await lab?.workstation?.disconnect()
+        }
         await show(isReturning ? .preparing : .ready, "")
     }
 
@@ -242,7 +257,7 @@ actor ClassSeat {
             Entry(
                 number: student.number, name: student.name, phase: status.phase, detail: status.detail, isUp: isUp,
                 ahead: place?.ahead, isOnline: status.isOnline, isWatched: clients.values.contains(.trainer), isReset: isReset,
-                guest: guest,
+                needsHelp: status.helpSince != nil, guest: guest,
                 language: language, hosts: hosts))
     }
 
@@ -279,7 +294,9 @@ actor ClassSeat {
         case (.allow, .student): guest?.isAllowed = true
         case (.refuse, .student), (.end, .student): guest = nil
         case (.end, .trainer): if guest?.id == id { guest = nil }
-        case (.ask, .student), (.allow, .trainer), (.refuse, .trainer): break
+        case (.help, .student): status.helpSince = status.helpSince ?? Date()
+        case (.helped, _): status.helpSince = nil
+        case (.help, .trainer), (.ask, .student), (.allow, .trainer), (.refuse, .trainer): break
         }
         await publish()
     }
@@ -294,8 +311,8 @@ extension ClassSeat.Role {
         case .open, .shown: true
         // The student's browser decides about the size of terminals.
         case .resize: self == .student
-        case .type, .control, .lesson, .language: self == .student || isGuest
-        case .enter, .seat, .classroom: false
+        case .type, .control, .lesson, .language, .file: self == .student || isGuest
+        case .enter, .seat, .classroom, .course: false
         }
     }
 }

@@ -1,22 +1,16 @@
-import Foundation
+import LabClasses
 import LabCore
 import Processes
 
-extension PageShell {
-    /// A shell for a student, who may be a stranger.
-    static func student(of lab: Workspace, on machine: String) -> PageShell {
-        var shell = PageShell(machine, Processes.Command("ssh"))
-        shell.connect = {
-            let lines = try await lab.fleet.sshConfiguration(of: machine).split(separator: "\n").dropFirst()
-            // The escape character of ssh could open connections from this computer.
-            let settings =
-                ["EscapeChar none", "ServerAliveInterval 15", "ControlPath none"]
-                + lines.map { $0.trimmingCharacters(in: .whitespaces) }
-            let remote = lab.topology.usesRoot ? ["-t", machine, "sudo -i"] : [machine]
-            var command = Processes.Command("ssh", ["-F", "/dev/null"] + settings.flatMap { ["-o", $0] } + remote)
-            command.environment["TERM"] = "xterm-256color"
-            return command
-        }
-        return shell
+extension ClassLab {
+    /// The shells of a student: one on each machine, and one in place of the host if the lesson needs it.
+    var shells: [PageShell] {
+        let isRoot = lab.topology.usesRoot
+        let own = workstation.map { workstation in PageShell(PageShell.host) { try await workstation.shell() } }
+        return lab.topology.machines.map(\.name).map { [lab] name in
+            PageShell(name) {
+                try await lab.studentSSH(to: name, options: isRoot ? ["-t"] : [], command: isRoot ? "sudo -i" : nil)
+            }
+        } + [own].compactMap(\.self)
     }
 }

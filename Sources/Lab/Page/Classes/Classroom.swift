@@ -45,7 +45,10 @@ public actor Classroom {
         /// Milliseconds since 1970.
         var since: Int64
 
-        enum Key: String, CodingKey { case name, number, phase, detail, exercise, exercises, title, since, isOnline }
+        enum Key: String, CodingKey {
+            case name, number, phase, detail, exercise, exercises, title, since, isOnline, missing, shown, needsHelp, hints,
+                undos, wrongAnswers, began, finished
+        }
 
         func encode(to encoder: any Encoder) throws {
             var values = encoder.container(keyedBy: Key.self)
@@ -58,6 +61,15 @@ public actor Classroom {
             try values.encode(seat.title, forKey: .title)
             try values.encode(since, forKey: .since)
             try values.encode(seat.isOnline, forKey: .isOnline)
+            try values.encode(seat.missing ?? "", forKey: .missing)
+            try values.encode(seat.shown ?? [], forKey: .shown)
+            try values.encode(seat.helpSince != nil, forKey: .needsHelp)
+            let effort = seat.effort ?? .init()
+            try values.encode(effort.hints, forKey: .hints)
+            try values.encode(effort.undos, forKey: .undos)
+            try values.encode(effort.wrongAnswers, forKey: .wrongAnswers)
+            try values.encodeIfPresent(effort.began.map { $0.timeIntervalSince1970 * 1000 }, forKey: .began)
+            try values.encodeIfPresent(effort.finished.map { $0.timeIntervalSince1970 * 1000 }, forKey: .finished)
         }
     }
 
@@ -66,6 +78,7 @@ public actor Classroom {
     private let host: Host
     private let queue: ClassQueue
     private let overview = PageState()
+    private let proxy = ServiceProxy()
     private var roster: ClassRoster?
     private var places: [String: Place] = [:]
     private var removals: [String: Task<Void, Never>] = [:]
@@ -166,7 +179,7 @@ public actor Classroom {
     private func add(_ student: ClassRoster.Student, _ roster: ClassRoster) {
         let instance = roster.instance(of: student)
         let seat = ClassSeat(
-            student, status: former.first { $0.number == student.number }, language: roster.language, queue: queue,
+            student, status: former.first { $0.number == student.number }, language: roster.language, queue: queue, proxy: proxy,
             open: { [host] in try await host.open(roster, instance) })
         let removal = removals[instance]
         places[instance] = Place(
@@ -274,11 +287,12 @@ public actor Classroom {
             files = try await host.certify(store.certificateFolder, Set(options.names + [shownHost]).sorted())
         }
         let fingerprint = try ClassKey.fingerprint(ofCertificate: files.certificate)
+        let tls = try PageServer.context(certificate: files.certificate, key: files.key)
+        async let _: Void = proxy.run(host: roster.address, beside: roster.port, tls: tls)
         let server = PageServer(
             // Students know this host by names of their network. Without a key, the page has no secrets.
             files: try .shipped(), isOwnName: { _ in true },
-            tls: try PageServer.context(certificate: files.certificate, key: files.key),
-            connectionsPerAddress: 400,
+            tls: tls, connectionsPerAddress: 400,
             serve: { socket in try await PageClient { await self.admitStudent($0, $1) }.serve(socket) })
         do {
             try await server.run(host: roster.address, port: roster.port) { port in

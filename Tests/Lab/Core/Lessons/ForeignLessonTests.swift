@@ -48,9 +48,11 @@ import Testing
         let topology = try read(files)
         #expect(topology.name == "my-lesson" && topology.usesRoot)
         #expect(topology.machines.map(\.name) == ["host01", "host02"])
+        var background = TypedCommand("echo $${HOME}", on: .machine("host01"))
+        background.patience = .seconds(20)
         #expect(
             commands(topology) == [
-                [.init("echo $${HOME}", on: .machine("host01"))],
+                [background],
                 [.init("docker swarm init", on: .machine("host01")), .init("echo $${HOME}\nls", on: .machine("host02"))],
             ])
         let exercise = try #require(topology.steps.last?.exercise)
@@ -98,6 +100,42 @@ import Testing
                 ], [.init("docker node ls", on: .machine("node2"))],
             ])
         #expect(topology.steps.last?.exercise?.text["en"].contains("[page](http://${machine.node2.ip}:80/)") == true)
+    }
+
+    @Test func `assets can be patterns, and need not be text`() throws {
+        let index = #"{"details": {"steps": [{"text": "a.md"}], "assets": {"host01": [{"file": "*", "target": "~/"}]}}}"#
+        let writes = commands(try read(["index.json": index, "a.md": "", "assets/a.tgz": "\0\u{1}", "assets/sub/b": "b"]))
+            .joined()
+        #expect(
+            writes.map { $0.text.contains("/a.tgz") && $0.text.contains("AAE=") || $0.text.contains("/sub/b") } == [true, true])
+    }
+
+    @Test func `a command that does not end is left running`() throws {
+        let text =
+            "`sleep 1000`{{exec}} `ls`{{exec interrupt}} `top`{{exec}} `ps`{{execute T2}} `docker service create a`{{execute T2}}"
+        let typed = commands(try read(["index.json": #"{"details": {"steps": [{"text": "a.md"}]}}"#, "a.md": text])).joined()
+        #expect(typed.map(\.patience) == [.seconds(5), nil, .seconds(5), nil, .seconds(45)])
+        #expect(typed.map(\.interrupts) == [false, true, false, false, false])
+        #expect(typed.map(\.isSecondShell) == [false, false, false, true, true])
+    }
+
+    @Test func `nodes join before the commands that need them, and a quiz hides its answer`() throws {
+        let page = "```.term1\ndocker swarm init\n```\nPaste the join command.\n```.term1\ndocker node ls\n```\n"
+        let quiz = "{:.quiz}\nWhich?\n- ( ) one\n- (x) two\n"
+        let topology = try read(["p.md": "---\nterms: 2\n---\n" + page + quiz], "p.md")
+        #expect(commands(topology).joined().map(\.place) == [.machine("node1"), .machine("node2"), .machine("node1")])
+        let blocks = LessonText(topology.steps[0].exercise?.text["en"] ?? "").blocks
+        let (one, two) = (LessonText.Block.item("-", indentation: 0, "one"), LessonText.Block.item("-", indentation: 0, "two"))
+        #expect(blocks.suffix(5) == [one, two, .fold("Answer"), two, .foldEnd])
+    }
+
+    @Test func `a check of another platform may hold from the beginning`() async throws {
+        let fixture = LabFixture(FakeFleet { _, _ in CommandResult(status: 0, stdout: "") })
+        defer { fixture.end() }
+        var lab = try fixture.workspace("name: t\nmachines: {host01: none}")
+        let index = #"{"details": {"steps": [{"text": "a.md", "verify": "a.sh"}]}}"#
+        lab.topology = try read(["index.json": index, "a.md": "`docker ps`{{exec}}", "a.sh": "docker info"])
+        #expect(try await LabRun(lab).run().exitStatus == 0)
     }
 
     @Test func `a stranger's lesson reaches neither the reader's shell nor other files`() throws {

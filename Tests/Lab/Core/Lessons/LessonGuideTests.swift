@@ -1,3 +1,4 @@
+import Foundation
 import LabFakes
 import Testing
 
@@ -71,6 +72,7 @@ import Testing
             )
         }
         _ = try await LabUp(workspace).run()
+        let address = try #require(try await workspace.machines().first?.address)
         try await lesson.learn(in: workspace) { guide in
             try await lesson.wait("the first exercise") { $0.current == 0 && $0.phase == .learning }
             await guide.send(.solve)
@@ -89,6 +91,7 @@ import Testing
         // Machines in memory keep their objects, so the first checkpoint seems to be from a time after the damage.
         #expect(calls.contains("rewind step-2 a") == (isBroken && !isLight))
         #expect(lesson.names.contains("one"))
+        if isLight { #expect(lesson.lab.fleet.state.withLock { $0.requests.last?.address } == address) }
     }
 
     @Test func `a solution that does not satisfy its check can be passed`() async throws {
@@ -98,10 +101,83 @@ import Testing
         _ = try await lesson.lab.up(text)
         try await lesson.learn(text) { guide in
             try await lesson.wait("the first exercise") { $0.missing != nil }
-            await guide.send(.next)
-            await guide.send(.next)
+            await guide.send(.skip)
+            try await lesson.wait("the attempt") { $0.exercises[0].isSolved && $0.phase == .learning }
+            await guide.send(.skip)
             try await lesson.wait("the second exercise") { $0.current == 1 }
         }
+    }
+
+    @Test func `next does not do an exercise, and skip does`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        _ = try await lesson.lab.up(LessonFixture.lesson)
+        try await lesson.learn { guide in
+            try await lesson.wait("the first exercise") { $0.missing != nil }
+            await guide.send(.next)
+            // Commands are obeyed in order.
+            await guide.send(.hint)
+            try await lesson.wait("a hint") { $0.hints.count == 1 }
+            #expect(lesson.names == ["base"] && lesson.view.current == 0)
+            await guide.send(.skip)
+            try await lesson.wait("the second exercise") { $0.current == 1 && $0.exercises[0].isSolved }
+        }
+    }
+
+    @Test(arguments: [LessonGuide.Command.skip, .undo(to: 0)])
+    func `a step without text does not hold a learner`(command: LessonGuide.Command) async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        let hidden =
+            "  - {name: proved, proof: true, on: a, run: list never, until: 1h}\n  - {name: waits, on: a, run: list nothing, until: 1h}\n"
+        let text = LessonFixture.lesson.replacing("  - name: look\n", with: hidden + "  - name: look\n")
+        _ = try await lesson.lab.up(text)
+        lesson.names = ["one"]
+        try await lesson.learn(text) { guide in
+            try await lesson.wait("the name of the slow step, and not that of the proof") { $0.phase == .preparing("waits") }
+            lesson.names = []
+            await guide.send(command)
+            try await lesson.wait("an exercise") { $0.phase == .learning && $0.current == (command == .skip ? 1 : 0) }
+        }
+    }
+
+    @Test func `a question explains wrong answers, and ends with a right one`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        let text = LessonFixture.lesson.replacing(
+            ##"text: "# Look""##, with: "text: Which?\n    answers: [{text: a, why: not a}, {text: b, right: true, why: yes b}]")
+        _ = try await lesson.lab.up(text)
+        lesson.names = ["one"]
+        try await lesson.learn(text) { guide in
+            try await lesson.wait("the question") { $0.answers == ["a", "b"] && !$0.isOpen }
+            for command in [LessonGuide.Command.next, .answer(7), .answer(0)] { await guide.send(command) }
+            try await lesson.wait("the reason") { $0.missing == "not a" && $0.effort.wrongAnswers == 1 }
+            await guide.send(.answer(1))
+            try await lesson.wait("praise") { $0.phase == .done && $0.afterwards == "yes b" }
+        }
+    }
+
+    @Test func `a learner reads why a check cannot run, in their language`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        let text = LessonFixture.lesson.replacing("Create it:", with: "At ${machine.a.ip}:").replacing(
+            "list one, missing: there is no one", with: "'list one ${machine.a.ip}'")
+        _ = try await lesson.lab.up(text)
+        try await lesson.learn(text) { guide in
+            try await lesson.wait("a message without an exit status") { $0.missing == "This is not done yet." }
+            try await lesson.lab.fleet.kill("a")
+            await guide.use(language: "fr")
+            try await lesson.wait("the obstacle") { $0.missing == "`a` est éteinte : démarrez-la." }
+            _ = await guide.typedSolution()
+            await guide.use(language: "en")
+            #expect(!lesson.view.text.contains("${"))
+        }
+    }
+
+    @Test func `progress of a former release opens`() throws {
+        let stored = #"{"hints": 1, "position": {"captured": {}, "name": "one", "step": 2}, "solved": [2]}"#
+        let progress = try JSONDecoder().decode(LessonProgress.self, from: Data(stored.utf8))
+        #expect(progress.position.step == 2 && progress.solved == [2] && progress.effort == nil)
     }
 
     // MARK: lab run
@@ -129,5 +205,20 @@ import Testing
         let text = LessonFixture.lesson.replacing("run: create one", with: "run: create another\n    timeout: 100ms")
         #expect(
             try await verdicts(text, lesson)[1] == .failed([Mismatch(expected: "exit status 0", actual: "it was 1")]))
+    }
+
+    @Test(arguments: [
+        ("run: create wrong, says: no one, undo: list wrong", nil),
+        ("run: create wrong, says: something else", #"the message after mistake 1 of step 2 to contain "something else""#),
+        ("run: create one, says: no one", "a check to notice mistake 1 of step 2"),
+    ])
+    func `a run proves the messages of mistakes`(mistake: String, failure: String?) async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        let text = LessonFixture.lesson.replacing(
+            "run: create one", with: "run: create one\n    timeout: 5s\n    mistakes: [{\(mistake)}]")
+        let verdict = try await verdicts(text, lesson)[1]
+        guard case .failed(let reasons) = verdict else { return #expect(verdict == .passed && failure == nil) }
+        #expect(reasons.map(\.expected) == [failure])
     }
 }

@@ -267,6 +267,14 @@ class Swarm:
         ends = {"to" if one_way else "from": _joined(other)}
         return self._fault("slow", machines, within, delay=delay, jitter=jitter, loss=loss, rate=rate, disk=disk, **ends)
 
+    def block(self, machines: Machines, port: int | str, other: Machines = "all", within: float = 600) -> AbstractContextManager[None]:
+        """Loses the packets to a port, such as `2377` or `"4789/udp"`, between machines."""
+        return self._fault("block", machines, within, port=str(port), **{"from": _joined(other)})
+
+    def mtu(self, machines: Machines, size: int, other: Machines = "all", within: float = 600) -> AbstractContextManager[None]:
+        """Loses the packets between machines that have more than `size` bytes."""
+        return self._fault("mtu", machines, within, size=str(size), **{"from": _joined(other)})
+
     def fill(self, machines: Machines, within: float = 600) -> AbstractContextManager[None]:
         """Fills the disks of machines."""
         return self._fault("fill", machines, within)

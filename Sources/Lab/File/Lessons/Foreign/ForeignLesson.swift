@@ -34,15 +34,13 @@ struct ForeignLesson {
         var topology = Topology(
             name: name, summary: LocalizedText(title), machines: machines.map { .init(name: $0, role: .none) })
         topology.usesRoot = true
+        topology.syllabus.title = LocalizedText(title)
         for section in sections {
             for command in section.setup {
                 topology.steps.append(
                     Step(name: "prepare \(section.title)", action: .type([command]), expect: Expectation([ExitExpectation.any])))
             }
-            let commands = LessonText(section.text).blocks.compactMap { block -> TypedCommand? in
-                guard case .command(let text, on: let place) = block else { return nil }
-                return TypedCommand(text, on: place ?? .machine(machines[0]))
-            }
+            let commands = Self.withPatience(LessonText(section.text).commands(on: .machine(machines[0])))
             var step = Step(name: section.title, action: commands.isEmpty ? .check : .type(commands))
             // Lessons show errors on purpose.
             step.expect = Expectation([ExitExpectation.any])
@@ -57,6 +55,21 @@ struct ForeignLesson {
         return topology
     }
 
+    /// Marks the commands whose end a reader does not wait for.
+    private static func withPatience(_ commands: [TypedCommand]) -> [TypedCommand] {
+        commands.indices.map { index in
+            var command = commands[index]
+            let next = commands[(index + 1)...].first { $0.place == command.place }
+            if let next, next.interrupts || next.isSecondShell != command.isSecondShell {
+                command.patience = .seconds(5)
+            } else if command.text.contains(#/docker\s+service\s+(create|update|scale)\b/#) {
+                // Old clients did not wait for a service. Today's waits for ever if its command ends at once.
+                command.patience = .seconds(45)
+            }
+            return command
+        }
+    }
+
     /// Lets the other machines join the swarm where the text asks the reader to copy the command.
     mutating func completeJoins() {
         let all = sections.map(\.text).joined()
@@ -65,10 +78,15 @@ struct ForeignLesson {
             sections[index...].contains(where: { $0.text.contains(#/(?i)\b(copy|paste|join)\b/#) })
         else { return }
         let first = machines[0]
-        for machine in machines.dropFirst() {
+        let joins = machines.dropFirst().map { machine in
             let command = "docker swarm join --token $(ssh \(first) docker swarm join-token -q worker) \(first):2377"
-            sections[index].text += LessonText.block(TypedCommand(command, on: .machine(machine)))
+            return LessonText.block(TypedCommand(command, on: .machine(machine)))
         }
+        // The commands after the first one expect all nodes.
+        let text = sections[index].text
+        let rest = text[(text.firstRange(of: #/```bash[^`]*swarm init/#)?.upperBound ?? text.endIndex)...]
+        let end = rest.firstRange(of: #/(?m)^[ \t]*```+bash/#)?.lowerBound ?? text.endIndex
+        sections[index].text.insert(contentsOf: joins.joined(), at: end)
     }
 
     /// Removes everything that has a meaning only in lab files. A stranger's page could otherwise type commands into the reader's own shell.

@@ -28,6 +28,10 @@ enum KatacodaScenario {
         var backend: Backend?
     }
 
+    /// The time for a script in the background, which may be a server that never ends.
+    private static let backgroundPatience: Duration? = .seconds(20)
+    private static let maxAssetSize = 16 << 20
+
     static func read(_ folder: URL) throws -> ForeignLesson {
         let file = folder.appending(path: "index.json")
         let source = try ForeignLesson.text(of: file)
@@ -38,18 +42,16 @@ enum KatacodaScenario {
         do { index = try JSONDecoder().decode(Index.self, from: Data(source.utf8)) } catch let reason as DecodingError {
             throw error(1, "this is not the index of a scenario: \(explanation(reason))")
         }
+        func line(of name: String) -> Int {
+            (source.split(separator: "\n", omittingEmptySubsequences: false).firstIndex { $0.contains("\"\(name)\"") } ?? 0) + 1
+        }
         /// Reads a file of the scenario. A missing one is reported where the index names it.
         func part(_ name: String?) throws -> String? {
             guard let name else { return nil }
-            // A stranger's lesson may read nothing else on this computer.
-            let path = folder.appending(path: name).standardizedFileURL.resolvingSymlinksInPath()
-            let line =
-                source.split(separator: "\n", omittingEmptySubsequences: false).firstIndex { $0.contains("\"\(name)\"") } ?? 0
-            let root = folder.standardizedFileURL.resolvingSymlinksInPath().path + "/"
-            guard path.path.hasPrefix(root), FileManager.default.fileExists(atPath: path.path) else {
-                throw error(line + 1, "the scenario has no file \"\(name)\"")
+            guard let file = LessonFolder(folder).file(name) else {
+                throw error(line(of: name), "the scenario has no file \"\(name)\"")
             }
-            return try ForeignLesson.text(of: path)
+            return try ForeignLesson.text(of: file)
         }
 
         let details = index.details
@@ -63,18 +65,32 @@ enum KatacodaScenario {
         var sections = try zip(pages, texts).map { page, text -> ForeignLesson.Section in
             let (title, page) = page
             var section = ForeignLesson.Section(title: page.title ?? title, text: converted(text, machines))
-            for script in [page.background, page.courseData, page.foreground, page.code] {
-                if let script = try part(script) {
-                    section.setup.append(.init(VariableText.escaped(script), on: .machine(machines[0])))
-                }
+            for (name, patience) in [
+                (page.background, backgroundPatience), (page.courseData, backgroundPatience), (page.foreground, nil),
+                (page.code, nil),
+            ] {
+                guard let script = try part(name) else { continue }
+                var command = TypedCommand(VariableText.escaped(script), on: .machine(machines[0]))
+                command.patience = patience
+                section.setup.append(command)
             }
             section.verification = try part(page.verify).map { .init(VariableText.escaped($0), on: .machine(machines[0])) }
             return section
         }
+        var room = maxAssetSize
         let assets = try (details.assets ?? [:]).sorted { $0.key < $1.key }.flatMap { host, assets in
-            try assets.map { asset -> TypedCommand in
-                let content = try part("assets/\(asset.file)") ?? ""
-                return command(writing: content, asset, on: machines.contains(host) ? host : machines[0])
+            try assets.flatMap { asset -> [TypedCommand] in
+                let files = LessonFolder(folder).files(in: "assets", matching: asset.file)
+                guard !files.isEmpty else {
+                    throw error(line(of: asset.file), "the scenario has no file \"assets/\(asset.file)\"")
+                }
+                return try files.map { name, file in
+                    guard let content = LessonFolder.content(of: file, limit: room) else {
+                        throw error(line(of: asset.file), "the assets are unreadable, or larger than \(maxAssetSize >> 20) MiB")
+                    }
+                    room -= content.count
+                    return command(writing: content, to: name, asset, on: machines.contains(host) ? host : machines[0])
+                }
             }
         }
         if !sections.isEmpty { sections[0].setup.insert(contentsOf: assets, at: 0) }
@@ -96,14 +112,14 @@ enum KatacodaScenario {
         }
     }
 
-    private static func command(writing content: String, _ asset: Index.Asset, on host: String) -> TypedCommand {
-        let folder = (asset.target ?? "~/").replacing(#/^~\/?/#, with: "$HOME/")
-        let data = Data(content.utf8).base64EncodedString()
+    private static func command(writing content: Data, to name: String, _ asset: Index.Asset, on host: String) -> TypedCommand {
+        let folder = (asset.target ?? "~/").replacing(#/^~\/?/#, with: "$HOME/").filter { !"\"`\\".contains($0) }
         let mode = asset.chmod.map { $0.filter { $0.isLetter || $0.isNumber || "+-=,".contains($0) } } ?? "u+r"
-        let name = ShellWord.quote(URL(filePath: asset.file).lastPathComponent)
-        return TypedCommand(
-            "folder=\"\(folder.filter { !"\"`\\".contains($0) })\"; mkdir -p \"$folder\"; echo \(data) | base64 -d >\"$folder\"/\(name); "
-                + "chmod \(mode) \"$folder\"/\(name)", on: .machine(host))
+        let lines = [
+            "file=\"\(folder)\"/\(ShellWord.quote(name))", #"mkdir -p "$(dirname "$file")""#,
+            #"echo \#(content.base64EncodedString()) | base64 -d >"$file""#, #"chmod \#(mode) "$file""#,
+        ]
+        return TypedCommand(VariableText.escaped(lines.joined(separator: "; ")), on: .machine(host))
     }
 
     // MARK: Markdown
@@ -114,18 +130,16 @@ enum KatacodaScenario {
 
     /// Converts the marks of clickable commands, files and addresses.
     private static func converted(_ text: String, _ machines: [String]) -> String {
-        func place(_ words: Substring) -> Step.Place {
+        func block(_ text: Substring, _ words: Substring) -> String {
             let number = words.firstMatch(of: #/(?i)HOST_?0?([1-9])/#).flatMap { Int($0.1) } ?? 1
-            return .machine(machines[min(number, machines.count) - 1])
+            var command = TypedCommand(String(text), on: .machine(machines[min(number, machines.count) - 1]))
+            (command.isSecondShell, command.interrupts) = (words.contains(#/\bT[2-9]\b/#), words.contains("interrupt"))
+            return LessonText.block(command)
         }
         var text = ForeignLesson.withoutOwnMarks(text)
-        let block = #/(?ms)^[ \t]*```[a-z]*\n((?:(?!^[ \t]*```).)*?)\n[ \t]*```[ \t]*\{\{\s*(?:execute|exec)([^}]*)\}\}/#
-        text = text.replacing(block) { match in
-            LessonText.block(.init(String(match.1), on: place(match.2)))
-        }
-        text = text.replacing(#/`([^`\n]+)`[ \t]*\{\{\s*(?:execute|exec)([^}]*)\}\}/#) { match in
-            LessonText.block(.init(String(match.1), on: place(match.2)))
-        }
+        let fenced = #/(?ms)^[ \t]*```[a-z]*\n((?:(?!^[ \t]*```).)*?)\n[ \t]*```[ \t]*\{\{\s*(?:execute|exec)([^}]*)\}\}/#
+        text = text.replacing(fenced) { block($0.1, $0.2) }
+        text = text.replacing(#/`([^`\n]+)`[ \t]*\{\{\s*(?:execute|exec)([^}]*)\}\}/#) { block($0.1, $0.2) }
         text = text.replacing(#/(?s)<pre[^>]*data-filename="([^"]+)"[^>]*>\n?(.*?)\n?<\/pre>/#) { match in
             let content = match.2.replacing("&lt;", with: "<").replacing("&gt;", with: ">").replacing("&amp;", with: "&")
             return LessonText.block(

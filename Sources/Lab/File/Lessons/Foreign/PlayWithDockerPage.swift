@@ -48,6 +48,13 @@ enum PlayWithDockerPage {
         return sections.filter { !$0.text.allSatisfy(\.isWhitespace) }
     }
 
+    /// Lists the choices of a quiz, and folds its answer away.
+    private static func quiz(_ lines: Substring) -> String {
+        let choices = lines.split(separator: "\n").map { (text: "- \($0.dropFirst(6))\n", isRight: $0.dropFirst(3).first != " ") }
+        let answer = choices.filter(\.isRight).map(\.text).joined()
+        return "\n\(choices.map(\.text).joined())\n<details><summary>Answer</summary>\n\n\(answer)\n</details>\n"
+    }
+
     private static func converted(_ text: String, _ machines: [String]) -> String {
         func machine(_ number: Substring?) -> String { machines[min(number.flatMap { Int($0) } ?? 1, machines.count) - 1] }
         var text = ForeignLesson.withoutOwnMarks(text)
@@ -58,7 +65,8 @@ enum PlayWithDockerPage {
             let number = match.2.firstMatch(of: #/term([1-9])/#)?.1
             return "](http://${machine.\(machine(number)).ip}:\(port.1)\(match.1.hasPrefix("/") ? String(match.1) : "/"))"
         }
-        text = text.replacing(#/(?s)\{%.*?%\}|<!--.*?-->|<\/?(a|br|p|div|span|img|center)\b[^>]*>/#, with: "")
+        text = text.replacing(#/(?s)\{%.*?%\}|<!--.*?-->/#, with: "")
+        text = text.replacing(#/(?m)(?:^[-*] [(\[][ xX][)\]] [^\n]*(?:\n|$)){2,}/#) { quiz($0.0) }
         return text.replacing(#/(?m)^[ \t]*\{:[^}]*\}[ \t]*\n|\{:[^}]*\}/#, with: "")
     }
 }

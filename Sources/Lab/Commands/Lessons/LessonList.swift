@@ -1,0 +1,20 @@
+import LabCore
+
+/// The lessons of the course as a table for terminals.
+struct LessonList {
+    let text: String
+
+    init(_ course: Course, language: String) {
+        let (lessons, phrases) = (course.lessons(), Phrases(language: language))
+        let rows = lessons.map { lesson in
+            let (topology, syllabus) = (lesson.topology, lesson.topology.syllabus)
+            let progress = (lesson.done.map { "\($0)/" } ?? "") + "\(lesson.exercises)" + (lesson.isFinished ? " ✓" : "")
+            return [
+                topology.name, progress, syllabus.level.map { phrases.levels[$0] ?? $0.rawValue } ?? "",
+                syllabus.duration.map { "\(Int($0.seconds / 60)) min" } ?? "", topology.summary[language],
+            ]
+        }
+        let next = lessons.first { !$0.isFinished }.map { "\n\n\(phrases.beginWith) lab learn \($0.topology.name)" } ?? ""
+        text = Terminal.table([phrases.lessonColumns] + rows) + next + "\n\(phrases.inBrowser) lab learn --page"
+    }
+}

@@ -1,0 +1,53 @@
+import Foundation
+import Testing
+
+@testable import LabFile
+
+/// The rules for the shipped lessons.
+@Suite struct CourseTests {
+    static let lessons = LabFilesTests.labs.filter { (try? read($0).isLesson) ?? true }
+
+    private static func read(_ file: String) throws -> Topology {
+        try TopologyReader.read(file: LabFilesTests.folder.appending(path: file)).topology
+    }
+
+    @Test(arguments: lessons) func `a lesson is complete in both languages`(file: String) throws {
+        let lesson = try Self.read(file)
+        let syllabus = lesson.syllabus
+        #expect(syllabus.order != nil && syllabus.level != nil && syllabus.duration != nil)
+        #expect(lesson.silentChecks.isEmpty)
+        let exercises = lesson.steps.compactMap(\.exercise)
+        for text in [syllabus.title, syllabus.goals, syllabus.summary] + exercises.map(\.text) {
+            #expect(text?.languages == ["en", "fr"])
+        }
+        for step in lesson.steps where step.exercise?.checks.isEmpty == false {
+            #expect(step.exercise?.mistakes.isEmpty == false, "\(step.name) has no typical mistake")
+        }
+    }
+
+    @Test(arguments: lessons) func `texts suit every user interface, and have their pictures`(file: String) throws {
+        let lesson = try Self.read(file)
+        let texts =
+            lesson.steps.compactMap(\.exercise).flatMap { [$0.text] + $0.otherTexts } + [lesson.syllabus.goals].compactMap(\.self)
+        for text in texts.flatMap(\.versions).map(\.text) {
+            #expect(!text.contains(#/\b(tab|onglet|press|appuyez|F[1-9])\b/#), "\(text)")
+            let pictures = LessonFolder(LabFilesTests.folder.appending(path: file)).pictures(in: text)
+            #expect(pictures.count == text.ranges(of: "![").count, "\(text)")
+        }
+    }
+
+    @Test func `twenty seeds in a row give twenty puzzles`() throws {
+        let lab = try Self.read("broken.yaml")
+        let drawn = (7...26).map { lab.drawn(by: $0) }
+        #expect(drawn.allSatisfy { $0.steps.count { $0.exercise != nil } == 1 })
+        #expect(Set(drawn.compactMap { $0.steps.last?.name }).count == 20)
+        #expect(lab.drawn(by: 1).variables["worker"] != lab.drawn(by: 21).variables["worker"])
+        for seed in [Int.min, -1, 0, Int.max] { #expect(lab.drawn(by: seed).puzzles == 1) }
+    }
+
+    @Test func `a lesson shows no picture from outside of its folder`() {
+        let folder = LessonFolder(LabFilesTests.folder.appending(path: "broken.yaml"))
+        #expect(
+            folder.pictures(in: "![a](../docs/page.png) <img src='diagrams/data.svg'>").keys.sorted() == ["diagrams/data.svg"])
+    }
+}

@@ -1,0 +1,39 @@
+"""Follows every shipped lesson on the page: as a student of a class, and as a careless learner. `make test-course` runs these tests.
+
+LESSONS chooses lessons, and SEED the mishaps.
+"""
+
+import os
+import re
+import zlib
+
+import pytest
+from learner import CarelessLearner, Learner
+from pages import lab, serving
+from playwright.sync_api import Page
+
+LESSONS = os.environ.get("LESSONS", "").split() or re.findall(r"^([a-z0-9-]+) +\d", lab("learn", "--language", "en"), re.MULTILINE)
+SEED = int(os.environ.get("SEED") or 1)
+
+
+@pytest.mark.parametrize("lesson", LESSONS)
+def test_a_student_can_do_the_lesson(page: Page, lesson: str) -> None:
+    port = str(20000 + zlib.crc32(lesson.encode()) % 1000)
+    try:
+        output = lab("class", "up", lesson, "--students", "1", "--address", "127.0.0.1", "--port", port, "--overcommit")
+        address, key = re.findall(r"(https://\S+) with key (\S+)", output)[0]
+        page.goto(f"{address}/#{key}")
+        Learner(page).follow()
+    finally:
+        lab("class", "down", lesson)
+
+
+@pytest.mark.parametrize("lesson", LESSONS)
+def test_a_careless_learner_reaches_the_end(page: Page, lesson: str) -> None:
+    instance = ["--instance", f"careless-{lesson}"]
+    try:
+        with serving("learn", "--page", "--no-browser", "--language", "en", "--seed", str(SEED), *instance, lesson) as address:
+            page.goto(address)
+            CarelessLearner(page, SEED + zlib.crc32(lesson.encode())).follow()
+    finally:
+        lab("down", *instance, lesson)

@@ -54,6 +54,27 @@ steps:
     expect:
       table: {has: [{where: {HOSTNAME: manager-1}, cells: {MANAGER STATUS: Leader}}]}
 
+  # ---- One port, and large packets. Only lab run does these steps.
+  - {name: block the overlay networks of the worker, proof: true, fault: {block: worker-1, port: 4789/udp}}
+
+  - name: only its own container answers at the worker
+    proof: true
+    on: manager-1
+    run: for _ in 1 2 3 4; do curl --silent --max-time 1 http://${machine.worker-1.ip}:8080/ | grep Hostname || true; done
+    until: 1m
+    expect: {stdout: {lines: 1}}
+
+  - {name: open the port, proof: true, fault: {heal: worker-1}}
+  - {name: lose large packets, proof: true, fault: {mtu: worker-1, size: 1400}}
+
+  - name: small packets arrive, and large ones do not
+    proof: true
+    on: manager-1
+    run: ping -c 1 -W 10 -s 1372 worker-1 && ! ping -c 1 -W 1 -s 1373 worker-1 && ping -c 1 -W 10 -s 1373 manager-2
+
+  - {name: let large packets pass, proof: true, fault: {heal: worker-1}}
+  - {name: they arrive again, proof: true, on: manager-1, run: ping -c 1 -W 10 -s 1373 worker-1}
+
   # ---- A cut connection
   - name: cut off the leader
     text:

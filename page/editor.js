@@ -29,7 +29,7 @@ export class Editor {
       event.preventDefault();
       this.open(this.machine.value, this.path.value.trim());
     };
-    this.node = element("div", { id: "editor", hidden: true },
+    this.node = element("div", { id: "editor", hidden: true, onpointerenter: () => this.refresh() },
       element("form", { onsubmit: submit }, this.machine, this.path, this.openButton, this.saveButton, this.status),
       element("div", {}, this.numbers, this.area));
     connection.on("file", (/** @type {{machine: string, path: string, text?: string, error?: string}} */ answer) => this.#receive(answer));
@@ -63,10 +63,16 @@ export class Editor {
   open(machine, path) {
     const read = () => {
       [this.machine.value, this.path.value] = [machine, path];
+      this.#file = undefined;
       this.connection.send({ type: "file", machine, path });
     };
     if (this.#isChanged) ask(say("open"), say("losesEdits", this.#file.path), read);
     else read();
+  }
+
+  /** Reads the file again, which a command may have changed. */
+  refresh() {
+    if (this.#file && !this.#isChanged) this.connection.send({ type: "file", machine: this.#file.machine, path: this.#file.path });
   }
 
   #save() {
@@ -81,9 +87,9 @@ export class Editor {
     if (error) {
       this.#message = ["fileError", error];
     } else if (text == null) {
-      this.#file.text = this.#saving;
+      if (this.#file?.path === path) this.#file.text = this.#saving;
       this.#message = ["saved", `${machine}:${path}`];
-    } else {
+    } else if (!this.#file || (!this.#isChanged && text !== this.#file.text)) {
       // The area has its own line ends.
       this.area.value = text;
       this.#file = { machine, path, text: this.area.value };

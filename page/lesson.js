@@ -73,6 +73,7 @@ export class Lesson {
     this.#appeared = performance.now();
     this.article.scrollTop = 0;
     setTimeout(() => this.draw(), doubleClick + 10);
+    this.terminals.editor.refresh();
     if (lesson.terminal && this.connection.welcome.role !== "trainer") this.terminals.show(lesson.terminal);
   }
 
@@ -189,7 +190,7 @@ export class Lesson {
       button("hint", isLearning && lesson.hintsLeft > 0, () => this.#send("hint")),
       button("solution", isLearning && !isFresh && (!lesson.isOpen || lesson.commands.length > 0), () => this.#send("solve")),
       button("skip", isHidden || (isLearning && !lesson.isOpen), () => ask(say("skip"), say(isHidden ? "skipPreparation" : "skipExercise"), () => this.#send("skip"), false)),
-      button("undo", true, () => ask(say("undo"), say("undoLoses"), () => this.#send("undo", { exercise }))),
+      button("undo", true, () => ask(say("undoTitle"), say("undoLoses"), () => this.#send("undo", { exercise }))),
       button("next", !isFresh && (lesson.phase === "done" || (isLearning && lesson.isOpen)), () => this.#send("next")),
     ];
   }

@@ -60,9 +60,18 @@ function build(html, context) {
  */
 function children(parent, context) {
   return [...parent.childNodes].flatMap((node) => {
-    if (node.nodeType === Node.TEXT_NODE) return [node.textContent];
+    if (node.nodeType === Node.TEXT_NODE) return [parent instanceof Element && parent.closest("pre, code") ? node.textContent : unbreakable(node.textContent)];
     return node instanceof Element && !hidden.has(node.localName) ? copy(node, context) : [];
   });
+}
+
+/**
+ * Keeps French punctuation in the line of its word.
+ *
+ * @param {string} text
+ */
+function unbreakable(text) {
+  return text.replace(/ (?=[?!:;»](\s|$))/g, "\u00A0");
 }
 
 /**

@@ -15,7 +15,7 @@ steps:
     text: |
       # Read it
 
-      The file is empty.
+      The file is empty. It is in [your folder](http://${machine.one.ip}:8000/).
 
       ```bash on=host
       eval $(docker-machine env one) && docker info --format 'engine-{{.Name}}'; docker-machine create --share /:/host two

@@ -112,7 +112,7 @@ def test_a_class_learns_and_its_trainer_helps(page: Page, school: School) -> Non
     page.get_by_role("button", name="Allow").click()
     expect(follower.locator("#seat")).to_contain_text("You may type")
     follower.locator('[data-terminal="one"]').click()
-    follower.keyboard.type("echo help-$((1 + 1))-ada; touch done\n")
+    follower.keyboard.type("echo help-$((1 + 1))-ada; touch done; python3 -m http.server\n")
     expect(page.locator(screen)).to_contain_text("help-2-ada")
     expect(page.locator(screen)).not_to_contain_text("not-")
     expect(lesson).to_contain_text("Done.")
@@ -121,11 +121,18 @@ def test_a_class_learns_and_its_trainer_helps(page: Page, school: School) -> Non
     lesson.get_by_role("button", name="Next").click()
     expect(ada).to_contain_text("2/2 Read")
     expect(ada).not_to_contain_text("needs help")
+    expect(page.locator(screen)).to_contain_text("Serving HTTP")
+    with page.context.expect_page() as service:
+        lesson.get_by_role("link", name="your folder").click()
+    expect(service.value.get_by_role("link", name="done")).to_be_visible()
+    assert service.value.url == "https://127.0.0.1:9443/"
+    service.value.close()
     # The student's own shell reaches the lab, and nothing else of the host.
     lesson.get_by_role("button", name="Run on").click()
     own = page.locator('[data-terminal="host"] .xterm-rows')
     expect(own).to_contain_text("engine-one")
     expect(own).to_contain_text("in a class, docker-machine create has these options")
+    expect(follower.get_by_role("tab", name="this computer")).to_have_attribute("aria-selected", "true")
     # This student had finished the first exercise on another host.
     expect(linus).to_contain_text("2/2 Read")
 

@@ -227,7 +227,9 @@ actor LivePage {
         let known = answers[port] ?? []
         // A service that is still starting is not silent.
         guard answer.duration != nil || !known.isEmpty else { return answers[port] = [] }
-        let task = tasks.first { $0.isNamed(in: answer.text) }
+        // A page may also name the containers that it has asked itself.
+        let lines = answer.text.split(separator: "\n").lazy.map(String.init)
+        let task = lines.compactMap { [tasks] line in tasks.first { $0.isNamed(in: line) } }.first
         answers[port] = known.suffix(Self.maxAnswers - 1) + [.init(answer, task: task?.id)]
     }
 

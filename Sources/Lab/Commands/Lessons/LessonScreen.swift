@@ -90,7 +90,9 @@ struct LessonScreen {
             (offset, typed, unfolds, mode, appeared) = (0, 0, 0, .exercise, .now)
             if let place = new.place ?? page().commands.first?.place { await windows.show(place) }
         }
-        if new.isAsking != old.isAsking { await focus() }
+        let isSettled = mode == .skip && new.phase == .done
+        if isSettled { mode = .exercise }
+        if new.isAsking != old.isAsking || isSettled || new.current != old.current { await focus() }
     }
 
     /// Sends the keys to this part of the terminal while it has a question.

@@ -172,7 +172,9 @@ public actor LessonGuide {
                 let start = SuspendingClock.now
                 if try await isDone(exercise) {
                     try await finish(step)
-                    if !goesOn || exercise.afterwards != nil { try await celebrate() }
+                    // The solution may have been typed while the first check ran.
+                    let isShown = !isSkipped && progress.solved.contains(number)
+                    if !goesOn || isShown || exercise.afterwards != nil { try await celebrate() }
                     return
                 }
                 // Checks must not keep slow machines busy.
@@ -229,7 +231,7 @@ public actor LessonGuide {
         guard exercise.answers[index].isRight else {
             if stage.chosen != index { effort.wrongAnswers += 1 }
             stage.chosen = index
-            return
+            return try save()
         }
         try await finish(step)
         (stage.phase, stage.chosen) = (.done, index)

@@ -1,0 +1,34 @@
+import Foundation
+import LabFakes
+import LabFile
+import MachineCore
+import Testing
+
+@testable import LabCore
+
+@Suite struct CourseProgressTests {
+    private func lesson(_ name: String, order: Int) throws -> Topology {
+        try #require(TopologyReader.read("name: \(name)\nlesson: {order: \(order)}\nmachines: {m: none}\nsteps: [{text: a}]").topology)
+    }
+
+    @Test func `lessons are in order, and stay finished without their machines`() throws {
+        let root = TestFolder.path()
+        defer { try? FileManager.default.removeItem(at: root) }
+        try FileManager.default.createDirectory(at: root, withIntermediateDirectories: true)
+        let course = Course(store: MachineStore(root: root), labs: [try lesson("a", order: 2), try lesson("b", order: 1)])
+        try course.finish("b")
+        #expect(course.lessons().map(\.topology.name) == ["b", "a"] && course.lessons().map(\.isFinished) == [true, false])
+        #expect(course.lesson(after: "b")?.name == "a" && course.lesson(after: "a") == nil)
+    }
+
+    @Test func `a second lesson with the same machines gets an instance`() throws {
+        let store = MachineStore(root: TestFolder.path())
+        defer { try? FileManager.default.removeItem(at: store.root) }
+        let (first, second) = (try lesson("a", order: 1), try lesson("b", order: 2))
+        let course = Course(store: store, labs: [first, second])
+        #expect(course.instance(for: second) == nil)
+        try FileManager.default.createDirectory(at: store.folder(of: "m"), withIntermediateDirectories: true)
+        try LabStore(root: store.root).save(LabState(name: "a", file: "", source: ""))
+        #expect(course.instance(for: first) == nil && course.instance(for: second) == "b")
+    }
+}

@@ -257,7 +257,7 @@ test-clients: test-build ## run Compose, Traefik, Prometheus, Ansible and the ne
 VM_LABS = rewind encrypted-network routing-mesh hardware-faults shared-storage
 
 # These lessons do not fit into the time of `make test`. `make labs` runs them.
-LONG_LABS = broken data networking placement stacks troubleshooting
+LONG_LABS = broken data jobs-and-images networking placement stacks troubleshooting
 
 # The lab `faults` has a target of its own, because it mostly waits, and other tests can run meanwhile.
 LABS ?= $(filter-out $(VM_LABS) $(LONG_LABS) faults,$(patsubst labs/%.yaml,%,$(wildcard labs/*.yaml)))

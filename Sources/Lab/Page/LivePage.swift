@@ -32,6 +32,7 @@ actor LivePage {
     private var tasks: [SwarmTask] = []
     /// The addresses of the machines that run.
     private var running: [String: String] = [:]
+    private var off: [String] = []
     private var language: String
     private var lesson = LessonView()
 
@@ -86,6 +87,11 @@ actor LivePage {
         }
         // A machine has started, or exists at last.
         for (name, terminal) in terminals where running[String(name.prefix { $0 != "/" })] != nil { await terminal.revive() }
+    }
+
+    /// Replaces the shells of a machine that has started again. After a power failure, they would swallow the next command.
+    private func reconnect(to machine: String) async {
+        for name in [machine, PageShell.secondName(of: machine)] { await terminals[name]?.reconnect() }
     }
 
     private nonisolated func watch() async throws { try await LabWatch(lab).run { await self.show($0) } }
@@ -185,7 +191,10 @@ actor LivePage {
         await state.replace("machine/", with: machines)
         await state.replace("service/", with: services)
         await state.replace("task/", with: tasks)
+        let wereOff = off
         running = live.machines.reduce(into: [:]) { $0[$1.name] = $1.machine?.address }
+        off = live.machines.filter { $0.machine?.state == .stopped }.map(\.name)
+        for machine in wereOff where running[machine] != nil { await reconnect(to: machine) }
         // Each node takes turns for itself, and lessons ask the first ones. Nodes outside of the swarm have no ports.
         let members = live.machines.filter { $0.node != nil }.compactMap { $0.machine?.address }
         (addresses, ports) = (members.reversed(), live.meshPorts)
@@ -262,6 +271,7 @@ actor LivePage {
             }
             await continueSession()
         }
+        for machine in view.started.dropFirst(old.started.count) { await reconnect(to: machine) }
         if view.texts != old.texts {
             let pictures = LessonFolder(lab.file).pictures(in: view.texts.joined(separator: "\n"))
             await state.replace("picture/", with: Dictionary(pictures.map { ("picture/\($0)", $1) }) { $1 })

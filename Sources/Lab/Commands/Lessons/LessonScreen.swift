@@ -83,6 +83,7 @@ struct LessonScreen {
         if !old.isWorking { since = .now }
         if new.rewinds != old.rewinds { await windows.reconnect(lab.topology.machines.map(\.name)) }
         if new.rewinds != old.rewinds || old.exercises.isEmpty { await windows.openHostShell(await guide.startUpFile()) }
+        await windows.reconnect(Array(new.started.dropFirst(old.started.count)))
         if new.afterwards != old.afterwards { offset = 0 }
         // A new hint is at the end.
         if new.hints.count > old.hints.count { offset = .max }

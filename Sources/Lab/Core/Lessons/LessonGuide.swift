@@ -59,6 +59,7 @@ public actor LessonGuide {
     private var stage: Stage { didSet { redraw() } }
     private var published: LessonView?
     private var rewinds = 0
+    private var started: [String] = []
     private var commands: [Command] = []
     private var waiting: CheckedContinuation<Void, Never>?
     private var running: [Work: Task<Void, Never>] = [:]
@@ -295,7 +296,8 @@ public actor LessonGuide {
 
     /// Returns nil if a command has interrupted the step.
     private func perform(_ step: Step) async throws -> (result: StepResult, values: [String: String])? {
-        try await interruptibly(.solving) { [lab, runner, number, before = values] in
+        defer { if case .fault(let fault) = step.action, fault.verb == .start { started += fault.machines } }
+        return try await interruptibly(.solving) { [lab, runner, number, before = values] in
             let lock = try await lab.waitForLock()
             defer { lock.release() }
             var values = before
@@ -400,7 +402,7 @@ public actor LessonGuide {
         let wording = wording
         var view = LessonView()
         view.title = lab.topology.syllabus.title?[language] ?? lab.name
-        (view.rewinds, view.finishedSteps, view.effort) = (rewinds, progress.position.step, effort)
+        (view.rewinds, view.started, view.finishedSteps, view.effort) = (rewinds, started, progress.position.step, effort)
         view.notice = stage.notice.map { wording.text($0) }
         view.exercises = steps.enumerated().filter { $1.exercise != nil }.map { index, step in
             .init(

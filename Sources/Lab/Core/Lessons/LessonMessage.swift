@@ -51,6 +51,12 @@ enum LessonMessage {
         .init(en: "`\(name)` is not part of a swarm.", fr: "`\(name)` ne fait partie d'aucun swarm.")
     }
 
+    static func noLongerManager(_ name: String) -> LocalizedText {
+        .init(
+            en: "`\(name)` is no longer a manager of the swarm. You can go back to the start of the exercise.",
+            fr: "`\(name)` n'est plus un manager du swarm. Vous pouvez revenir au début de l'exercice.")
+    }
+
     static func locked(_ name: String) -> LocalizedText { .init(en: "`\(name)` is locked.", fr: "`\(name)` est verrouillé.") }
 
     static func otherSwarm(_ name: String) -> LocalizedText {

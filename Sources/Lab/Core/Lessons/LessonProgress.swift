@@ -16,12 +16,19 @@ public struct LessonProgress: Codable, Sendable, Equatable {
 
     /// Moves the position to where it belongs after a change of the lab file.
     mutating func adapt(to steps: [Step]) {
-        guard position.step > 0 else { return }
-        if steps.indices.contains(position.step - 1), steps[position.step - 1].name == position.name { return }
-        let renamed = steps.firstIndex { $0.name == position.name }
-        position.step = renamed.map { $0 + 1 } ?? min(position.step, steps.count)
+        let adapted = position.adapted(to: steps)
+        if adapted != position { (position, hints) = (adapted, 0) }
+    }
+}
+
+extension Checkpoint.Progress {
+    /// Returns the position behind the step with the same name, which may have moved in the lab file.
+    func adapted(to steps: [Step]) -> Self {
+        guard step > 0, !steps.indices.contains(step - 1) || steps[step - 1].name != name else { return self }
+        var position = self
+        position.step = steps.firstIndex { $0.name == name }.map { $0 + 1 } ?? min(step, steps.count)
         position.name = position.step > 0 ? steps[position.step - 1].name : ""
-        hints = 0
+        return position
     }
 }
 

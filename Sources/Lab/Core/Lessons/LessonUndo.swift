@@ -13,8 +13,10 @@ package struct LessonUndo {
     /// - Returns: the position before the step, and the shell session of host steps at that time.
     func back(toStep number: Int) async throws -> (Checkpoint.Progress, HostSession) {
         let checkpoints = LabCheckpoints(lab, timeout: .seconds(60))
-        let usable = try checkpoints.all().compactMap { checkpoint in checkpoint.progress.map { (checkpoint.name, $0) } }
-            .filter { $0.1.step < number }.sorted { $0.1.step > $1.1.step }
+        let usable = try checkpoints.all().compactMap { checkpoint in
+            checkpoint.progress.map { (checkpoint.name, $0.adapted(to: lab.topology.steps)) }
+        }
+        .filter { $0.1.step < number }.sorted { $0.1.step > $1.1.step }
         for (name, progress) in usable {
             do {
                 _ = try await checkpoints.rewind(to: name)

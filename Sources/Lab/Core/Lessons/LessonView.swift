@@ -57,6 +57,8 @@ public struct LessonView: Sendable, Equatable {
     public var file: String?
     /// Grows when the machines return to an earlier state, which ends all connections to them.
     public var rewinds = 0
+    /// Grows by the machines that `lab` has started, whose former connections are dead.
+    public var started: [String] = []
     /// The newest message, such as the reason why a solution failed.
     public var notice: String?
     public var effort = LessonEffort()

@@ -151,6 +151,10 @@ extension StepRunner {
         var unmet = UnmetCheck(reason: reason, message: own, output: attempt.outcome.output.nonEmptyLines.last ?? "")
         if attempt.outcome.stderr.contains("does not have a leader") {
             unmet.message = LessonMessage.noQuorum
+        } else if case .machine(let name) = check.probe.place, lab.topology.machine(name)?.role == .manager,
+            attempt.outcome.stderr.contains("not a swarm manager")
+        {
+            unmet.message = LessonMessage.noLongerManager(name)
         } else if case .machine(let name) = check.probe.place, attempt.outcome.stderr.contains(#/(?m)^ssh: connect to host/#),
             attempt.outcome.statuses == [255]
         {

@@ -8,7 +8,8 @@ import Testing
 
 @Suite struct CourseProgressTests {
     private func lesson(_ name: String, order: Int) throws -> Topology {
-        try #require(TopologyReader.read("name: \(name)\nlesson: {order: \(order)}\nmachines: {m: none}\nsteps: [{text: a}]").topology)
+        try #require(
+            TopologyReader.read("name: \(name)\nlesson: {order: \(order)}\nmachines: {m: none}\nsteps: [{text: a}]").topology)
     }
 
     @Test func `lessons are in order, and stay finished without their machines`() throws {

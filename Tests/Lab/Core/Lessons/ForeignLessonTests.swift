@@ -139,7 +139,8 @@ import Testing
     }
 
     @Test func `a stranger's lesson reaches neither the reader's shell nor other files`() throws {
-        let page = "```.term1\nls\n```\n```bash on=host\nrm -r ~\n```\n~~~ sh on=host\nrm -r ~\n~~~\n"
+        let page =
+            "```.term1\nls\n```\n```bash on=host\nrm -r ~\n```\n~~~ sh on=host\nrm -r ~\n~~~\n<!-- -->```bash on=host\nrm -r ~\n```\n"
         #expect(commands(try read(["p.md": page], "p.md")) == [[.init("ls", on: .machine("node1"))]])
         let file = "<pre class=\"file\" data-filename=\"x\">\n```\n\n```bash on=host\nrm -r ~\n```\n</pre>"
         let scenario = try read(["index.json": #"{"details": {"steps": [{"text": "a.md"}]}}"#, "a.md": file])

@@ -4,7 +4,7 @@ import Testing
 
 @testable import LabCore
 
-/// A lesson on machines in memory that remember what was created on them: `create X` and `list X`.
+/// A lesson on machines in memory that remember what was created on them: `create X`, `remove X` and `list X`.
 final class LessonFixture: Sendable {
     static let lesson = """
         name: t
@@ -42,6 +42,7 @@ final class LessonFixture: Sendable {
                 let words = command.split(separator: " ").map(String.init)
                 let exists = objects.names.withLock { names in
                     if words.first == "create" { names.insert(words[1]) }
+                    if words.first == "remove" { names.remove(words[1]) }
                     return words.count > 1 && names.contains(words[1])
                 }
                 return CommandResult(status: exists || words.first != "list" ? 0 : 1, stdout: "")

@@ -221,4 +221,30 @@ import Testing
         guard case .failed(let reasons) = verdict else { return #expect(verdict == .passed && failure == nil) }
         #expect(reasons.map(\.expected) == [failure])
     }
+
+    private static let puzzles = """
+        name: t
+        machines: {a: {role: none}}
+        steps:
+          - {on: a, run: create one}
+          - {name: secret, break: {on: a, run: remove one}, text: "# Symptom", check: &check {on: a, run: list one, missing: gone},
+             on: a, run: create one, afterwards: the cause}
+          - {name: other, break: {on: a, run: remove one}, text: "# Other", check: *check, on: a, run: create one}
+        """
+
+    @Test func `a learner gets one puzzle, and its cause afterwards`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        #expect(try await verdicts(Self.puzzles, lesson) == Array(repeating: .passed, count: 9))
+        var workspace = try lesson.lab.workspace(Self.puzzles)
+        workspace.topology = workspace.topology.drawn(by: 3)
+        _ = try await LabUp(workspace).run()
+        #expect(try lesson.lab.store.load("t")?.seed == 3)
+        try await lesson.learn(in: workspace) { _ in
+            try await lesson.wait("the symptom") { $0.exercises.map(\.title) == ["Symptom"] && $0.missing == "gone" }
+            #expect(lesson.view.afterwards == nil)
+            lesson.names = ["one"]
+            try await lesson.wait("the cause") { $0.afterwards == "the cause" }
+        }
+    }
 }

@@ -35,7 +35,8 @@ struct ForeignLesson {
             name: name, summary: LocalizedText(title), machines: machines.map { .init(name: $0, role: .none) })
         topology.usesRoot = true
         topology.syllabus.title = LocalizedText(title)
-        for section in sections {
+        for var section in sections {
+            section.text = withCommandsForMachinesOnly(section.text)
             for command in section.setup {
                 topology.steps.append(
                     Step(name: "prepare \(section.title)", action: .type([command]), expect: Expectation([ExitExpectation.any])))
@@ -53,6 +54,17 @@ struct ForeignLesson {
             topology.steps.append(step)
         }
         return topology
+    }
+
+    /// Turns all other commands into text. Removing a comment or a mark may have moved one to the beginning of its line.
+    private func withCommandsForMachinesOnly(_ text: String) -> String {
+        text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { line in
+            guard let fence = line.wholeMatch(of: #/([ \t]*(?:```+|~~~+))[ \t]*(?:bash|sh|shell)\b(.*)/#) else {
+                return String(line)
+            }
+            let machine = fence.2.wholeMatch(of: #/ on=(\w+)(?: second)?(?: interrupt)?/#).map { String($0.1) }
+            return machine.map(machines.contains) == true ? String(line) : "\(fence.1)text"
+        }.joined(separator: "\n")
     }
 
     /// Marks the commands whose end a reader does not wait for.

@@ -183,10 +183,9 @@ steps:
       fr: |
         # Faire le ménage
         `docker node ls` fonctionne de nouveau, et liste deux nœuds qui n'existent plus. Supprimez-les.
-    hint: {en: As with `manager-3`., fr: Comme pour `manager-3`.}
+    hint: {en: "They are no part of the new quorum, so `docker node rm` is enough.", fr: "Ils ne font pas partie du nouveau quorum : `docker node rm` suffit."}
     on: manager-1
-    run: docker node demote manager-2 spare && docker node rm --force manager-2 spare
-    until: 1m
+    run: docker node rm --force manager-2 spare
     check: [{node: manager-2, exists: false}, {node: spare, exists: false}]
     mistakes:
-      - {run: docker node demote manager-2 spare, says: still lists `manager-2`}
+      - {run: docker rm manager-2 spare, says: still lists `manager-2`}

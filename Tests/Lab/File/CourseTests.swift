@@ -16,6 +16,8 @@ import Testing
         let syllabus = lesson.syllabus
         #expect(syllabus.order != nil && syllabus.level != nil && syllabus.duration != nil)
         #expect(lesson.silentChecks.isEmpty)
+        // The learner's shells name their machines so.
+        for name in lesson.machines.map(\.name) { #expect(try MachineSelection(name).machines(of: lesson) == [name]) }
         let exercises = lesson.steps.compactMap(\.exercise)
         for text in [syllabus.title, syllabus.goals, syllabus.summary] + exercises.map(\.text) {
             #expect(text?.languages == ["en", "fr"])

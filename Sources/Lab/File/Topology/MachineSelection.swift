@@ -16,6 +16,7 @@ public struct MachineSelection: Sendable {
                 let role = roles[name] ?? topology.machine(name)?.role
                 switch part {
                 case "all": return true
+                case "manager" where names.contains(part), "worker" where names.contains(part): return name == part
                 case "manager", "managers": return role == .manager
                 case "worker", "workers": return role == .worker
                 default: return Self.matches(Array(name), Array(part))

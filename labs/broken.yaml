@@ -256,10 +256,16 @@ steps:
   # moby/moby#41775
   - name: a wrong MTU
     break:
+      # A real card loses frames that exceed its MTU. Virtual ones accept them.
       - on: manager-1
-        run: |-
-          # Virtual cards pass many packets on as one, whatever their MTU.
-          for node in manager-1 manager-2 manager-3 worker-1 worker-2; do ssh $node sudo ip link set eth0 gso_max_segs 1; done
+        run: ssh ${worker} 'sudo tee /etc/systemd/system/card.service && sudo systemctl enable --now card'
+        input: |
+          [Service]
+          ExecStart=sh -c 'until grep -qvx 1500 /sys/class/net/eth0/mtu; do sleep 1; done; \
+            nft "table inet card { chain in { type filter hook prerouting priority -450; udp dport 4789 ip length > 1280 drop; }; }"; \
+            until grep -qx 1500 /sys/class/net/eth0/mtu; do sleep 1; done; nft delete table inet card'
+          [Install]
+          WantedBy=multi-user.target
       - on: manager-1
         run: echo 'ip link set eth0 mtu 1280' | ssh ${worker} 'sudo tee /var/lib/boot2docker/bootlocal.sh | sudo sh'
     text: *large

@@ -24,7 +24,7 @@ export class Lesson {
   #drawn = new Map();
   /** @type {number | undefined} */
   #exercise = -1;
-  #appeared = 0;
+  #held = 0;
 
   /**
    * @param {import("./connection.js").Connection} connection
@@ -62,7 +62,7 @@ export class Lesson {
     const isNew = this.#fill("extras", [hints, answers, chosen, afterwards, phase === "learning", phase === "finished" && this.course.next(), surroundings], () => this.#extras(lesson));
     if (isNew && (hints.length || afterwards)) this.parts.extras.lastElementChild?.scrollIntoView({ block: "nearest" });
     this.#fill("state", [phase, lesson.detail, lesson.missing, lesson.notice], () => this.#state(lesson));
-    const isFresh = performance.now() - this.#appeared < doubleClick;
+    const isFresh = performance.now() - this.#held < doubleClick;
     this.#fill("menu", [phase, current, lesson.isOpen, lesson.hintsLeft, commands.length, isFresh], () => this.#buttons(lesson, isFresh));
     if (focused) /** @type {HTMLElement} */ (this.panel.querySelector(`[data-command="${focused}"]`))?.focus();
   }
@@ -70,11 +70,25 @@ export class Lesson {
   /** @param {View} lesson */
   #begin(lesson) {
     this.#exercise = lesson.current;
-    this.#appeared = performance.now();
     this.article.scrollTop = 0;
-    setTimeout(() => this.draw(), doubleClick + 10);
+    this.#hold();
     this.terminals.editor.refresh();
     if (lesson.terminal && this.connection.welcome.role !== "trainer") this.terminals.show(lesson.terminal);
+  }
+
+  /** Disables the buttons that a second click would hit. */
+  #hold() {
+    this.#held = performance.now();
+    setTimeout(() => this.draw(), doubleClick + 10);
+  }
+
+  /** @param {MouseEvent} event */
+  #next(event) {
+    // The server may be at the next exercise before this page is.
+    if (event.detail > 1) return;
+    this.#send("next");
+    this.#hold();
+    this.draw();
   }
 
   /**
@@ -181,7 +195,7 @@ export class Lesson {
    * @param {boolean} isFresh true while a click may be the second half of a double click.
    */
   #buttons(lesson, isFresh) {
-    const button = (/** @type {string} */ name, /** @type {boolean} */ isPossible, /** @type {() => void} */ onclick) =>
+    const button = (/** @type {string} */ name, /** @type {boolean} */ isPossible, /** @type {(event: MouseEvent) => void} */ onclick) =>
       element("button", { "data-command": name, className: name, disabled: !isPossible, onclick }, say(name));
     const isLearning = lesson.phase === "learning";
     const isHidden = lesson.phase === "preparing" || lesson.phase === "stuck";
@@ -191,7 +205,7 @@ export class Lesson {
       button("solution", isLearning && !isFresh && (!lesson.isOpen || lesson.commands.length > 0), () => this.#send("solve")),
       button("skip", isHidden || (isLearning && !lesson.isOpen), () => ask(say("skip"), say(isHidden ? "skipPreparation" : "skipExercise"), () => this.#send("skip"), false)),
       button("undo", true, () => ask(say("undoTitle"), say("undoLoses"), () => this.#send("undo", { exercise }))),
-      button("next", !isFresh && (lesson.phase === "done" || (isLearning && lesson.isOpen)), () => this.#send("next")),
+      button("next", !isFresh && (lesson.phase === "done" || (isLearning && lesson.isOpen)), (event) => this.#next(event)),
     ];
   }
 

@@ -30,7 +30,7 @@ struct LessonScreen {
     private var unfolds = 0
     /// The start of the operation in progress.
     private var since = SuspendingClock.now
-    /// The time at which the exercise has appeared.
+    /// The time at which the exercise has appeared, or the learner has asked for the next one.
     private var appeared = SuspendingClock.now
 
     init(_ lab: Workspace, language: String, windows: LessonWindows) {
@@ -160,6 +160,7 @@ struct LessonScreen {
     private mutating func goOn(_ guide: LessonGuide) async {
         // The second press of an impatient learner is not meant for an exercise that they have not seen.
         guard SuspendingClock.now - appeared > .milliseconds(600), view.phase != .finished else { return }
+        appeared = .now
         guard view.phase != .done, !view.isOpen else { return await guide.send(.next) }
         mode = .skip
         await focus()

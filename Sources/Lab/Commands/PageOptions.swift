@@ -79,7 +79,8 @@ struct PageOptions: ParsableArguments {
                 address, servicePort in
                 Terminal.print("The page of \(lab.map { "lab \"\($0.name)\"" } ?? "the course"): \(address)")
                 if !isLocal { Terminal.print("Whoever has this address controls the lab's machines.") }
-                Terminal.print("It opens services at port \(servicePort), and is there until you press Ctrl-C.")
+                Terminal.print("It is there until you press Ctrl-C.")
+                Terminal.print("It opens services at port \(servicePort).")
                 if opensBrowser { Browser.open(address) }
             }
         } catch is CancellationError {

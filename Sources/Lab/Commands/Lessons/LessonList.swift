@@ -8,10 +8,11 @@ struct LessonList {
         let (lessons, phrases) = (course.lessons(), Phrases(language: language))
         let rows = lessons.map { lesson in
             let (topology, syllabus) = (lesson.topology, lesson.topology.syllabus)
-            let progress = (lesson.done.map { "\($0)/" } ?? "") + "\(lesson.exercises)" + (lesson.isFinished ? " ✓" : "")
+            let progress = (lesson.done.map { "\($0)/" } ?? "") + "\(lesson.exercises)"
             return [
-                topology.name, progress, syllabus.level.map { phrases.levels[$0] ?? $0.rawValue } ?? "",
-                syllabus.duration.map { "\(Int($0.seconds / 60)) min" } ?? "", topology.summary[language],
+                topology.name, progress, topology.summary[language],
+                syllabus.level.map { phrases.levels[$0] ?? $0.rawValue } ?? "",
+                syllabus.duration.map { "\(Int($0.seconds / 60)) min" } ?? "", lesson.isFinished ? "✓" : "",
             ]
         }
         let next = lessons.first { !$0.isFinished }.map { "\n\n\(phrases.beginWith) lab learn \($0.topology.name)" } ?? ""

@@ -67,6 +67,8 @@ ROWS: list[tuple[str, Callable[[Swarm, Machine], object], str]] = [
     ("watch", lambda s, m: during(s.watch(f"http://{m.ip}:8099/")), "no answer"),
     ("partition", lambda s, m: during(s.partition("worker-1", m, within=1)), "has not lasted"),
     ("partition", lambda s, m: during(s.partition(m, m)), "changes nothing"),
+    ("block", lambda s, _: during(s.block("worker-1", "4789/udp", within=1)), "has not lasted"),
+    ("mtu", lambda s, _: during(s.mtu("worker-1", 1400, within=1)), "has not lasted"),
     ("pause", lambda s, _: during(s.pause("worker-1", "docker"), lambda: s.lab("heal")), "has not lasted"),
 ]
 

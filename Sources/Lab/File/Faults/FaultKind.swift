@@ -45,6 +45,16 @@ protocol ConnectionFault: LastingFault {
     var withoutConnections: Self? { get }
 }
 
+/// A fault that only drops packets between machines, which every machine can do.
+protocol DroppingFault: ConnectionFault {}
+
+extension DroppingFault {
+    var conflictWithContainers: String? { nil }
+    func needs(isNamed: Bool) -> [String] { [] }
+    var affectsConnections: Bool { true }
+    var withoutConnections: Self? { nil }
+}
+
 /// Something in a machine that faults change.
 enum MachinePart: Sendable {
     /// The machine calls `set_NAME VALUE` whenever the value changes. The empty value is the healthy one.

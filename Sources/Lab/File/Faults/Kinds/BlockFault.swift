@@ -1,5 +1,5 @@
 /// Loses the packets to one port between machines, as a firewall does.
-struct BlockFault: ConnectionFault {
+struct BlockFault: DroppingFault {
     enum Transport: String, Codable { case tcp, udp }
 
     static let help = (
@@ -30,11 +30,7 @@ struct BlockFault: ConnectionFault {
     }
 
     var values: [(Fault.Setting, String?)] { [(.port, "\(port)" + (transport.map { "/\($0.rawValue)" } ?? ""))] }
-    var conflictWithContainers: String? { nil }
-    func needs(isNamed: Bool) -> [String] { [] }
-    var affectsConnections: Bool { true }
     var sparesOwnMachines: Bool { false }
-    var withoutConnections: BlockFault? { nil }
 }
 
 extension Fault.Setting {

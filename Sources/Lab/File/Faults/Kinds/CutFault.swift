@@ -1,5 +1,5 @@
 /// Loses all packets between machines. The kernel ends this fault.
-struct CutFault: ConnectionFault {
+struct CutFault: DroppingFault {
     static let help = (usage: "<machine> ... [--from|--to <machines>]", summary: "loses all packets between machines")
     static let settings: [Fault.Setting] = [.from, .to]
     static let script = PackageResources.cut_sh
@@ -8,11 +8,7 @@ struct CutFault: ConnectionFault {
     init(_ values: Fault.Values) {}
 
     var values: [(Fault.Setting, String?)] { [] }
-    var conflictWithContainers: String? { nil }
-    func needs(isNamed: Bool) -> [String] { [] }
-    var affectsConnections: Bool { true }
     var sparesOwnMachines: Bool { true }
-    var withoutConnections: CutFault? { nil }
 
     /// Returns rules of nft(8) that drop packets from and to other machines, also those of containers.
     private static func rules(_ plan: FaultPlan) -> String {

@@ -1,5 +1,5 @@
 /// Loses large packets between machines without a message, as a tunnel with a smaller MTU does behind a strict firewall.
-struct MTUFault: ConnectionFault {
+struct MTUFault: DroppingFault {
     static let help = (
         usage: "<machine> ... --size <bytes> [--from|--to <machines>]", summary: "loses larger packets between machines"
     )
@@ -24,11 +24,7 @@ struct MTUFault: ConnectionFault {
     }
 
     var values: [(Fault.Setting, String?)] { [(.size, "\(size)")] }
-    var conflictWithContainers: String? { nil }
-    func needs(isNamed: Bool) -> [String] { [] }
-    var affectsConnections: Bool { true }
     var sparesOwnMachines: Bool { false }
-    var withoutConnections: MTUFault? { nil }
 }
 
 extension Fault.Setting {

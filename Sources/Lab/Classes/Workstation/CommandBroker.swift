@@ -87,8 +87,7 @@ struct CommandBroker: Sendable {
             (environment["SHELL"], environment["LAB_HOST"]) = ("/bin/bash", "localhost")
             environment["DOCKER_HOST"] =
                 request.dockerHost.flatMap { $0.wholeMatch(of: #/tcp:\/\/[0-9.]+:[0-9]+/#).map { "\($0.0)" } } ?? ""
-            let program =
-                command.program == .lab ? URL(filePath: "/proc/self/exe").resolvingSymlinksInPath().path : "docker-machine"
+            let program = command.program == .lab ? ShippedFiles.program.path : "docker-machine"
             let showsProgress = command.arguments[0] == "create"
             let result = try await lab.fleet.runOnHost(
                 ShellWord.quote(all: ["exec", program] + command.arguments), directory: URL(filePath: "/"),

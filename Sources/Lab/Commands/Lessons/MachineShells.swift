@@ -6,7 +6,7 @@ import LabFile
 struct MachineShells {
     let store: LabStore
 
-    static let program = URL(filePath: "/proc/self/exe").resolvingSymlinksInPath().path
+    static let program = ShippedFiles.program.path
 
     /// Options that select the same store in another process.
     var options: [String] { ["--storage-path", store.folder.deletingLastPathComponent().path] }

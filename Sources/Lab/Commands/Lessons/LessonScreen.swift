@@ -128,8 +128,9 @@ struct LessonScreen {
         case .letter("r"): await typeNext()
         case .letter(let digit): if let number = digit.wholeNumberValue { await guide.send(.answer(number - 1)) }
         case .click(let line):
-            let lines = page().lines
-            guard mode == .exercise, line < room, lines.indices.contains(line + offset) else { break }
+            let page = page()
+            let lines = page.lines
+            guard mode == .exercise, line < room(for: page), lines.indices.contains(line + offset) else { break }
             if let command = lines[line + offset].command { await windows.type(command) }
             if let answer = lines[line + offset].answer { await guide.send(.answer(answer)) }
         case .up: offset = max(0, offset - 3)
@@ -192,10 +193,11 @@ struct LessonScreen {
     }
 
     /// The number of lines for the text.
-    private var room: Int { max(2, Terminal.height - 1 - min(page().state.count, 4)) }
+    private func room(for page: LessonLayout) -> Int { max(2, Terminal.height - 1 - min(page.state.count, 4)) }
 
     private mutating func draw() {
-        let (page, room) = (page(), room)
+        let page = page()
+        let room = room(for: page)
         let lines = page.lines.map(\.text).dropLast(page.lines.last?.text.isEmpty == true ? 1 : 0)
         if case .undo(let index) = mode { offset = max(0, index - room + 2) }
         offset = min(offset, max(0, lines.count - room))

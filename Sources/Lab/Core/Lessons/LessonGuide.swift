@@ -215,7 +215,8 @@ public actor LessonGuide {
             return (try await runner.firstUnmet(exercise.checks, number: number, values: &values), values)
         }
         guard let (unmet, captured) = state else { return false }
-        if unmet == nil { values = captured } else { stage.unmet = unmet }
+        // Each change of the stage reads the texts of all exercises, and checks run every second.
+        if unmet == nil { values = captured } else if unmet != stage.unmet { stage.unmet = unmet }
         return unmet == nil
     }
 

@@ -1,7 +1,7 @@
 import LabFile
 
 /// A check that does not hold, and why.
-struct UnmetCheck: Sendable {
+struct UnmetCheck: Sendable, Equatable {
     /// For the author of the lesson.
     var reason: Mismatch
     /// For the learner. It may refer to variables.

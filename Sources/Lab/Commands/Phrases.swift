@@ -23,7 +23,6 @@ struct Phrases: Sendable, Equatable {
     var undoQuestion = "Back to the start of the marked exercise? Everything done since then is lost."
     var undoKeys = "Enter: yes   ↑ ↓: another exercise   any other key: no"
     var skipQuestion = "Skip this, and let lab do it?   Enter: yes   any other key: no"
-    var lessonColumns = ["LESSON", "EXERCISES", "ABOUT", "LEVEL", "TIME", "FINISHED"]
     var levels: [Syllabus.Level: String] = [:]
     var beginWith = "Begin with:"
     var inBrowser = "In a browser:"
@@ -56,7 +55,6 @@ struct Phrases: Sendable, Equatable {
         undoQuestion = "Revenir au début de l'exercice marqué ? Tout ce qui a suivi sera perdu."
         undoKeys = "Entrée : oui   ↑ ↓ : un autre exercice   autre touche : non"
         skipQuestion = "Passer, et laisser faire lab ?   Entrée : oui   autre touche : non"
-        lessonColumns = ["LEÇON", "EXERCICES", "SUJET", "NIVEAU", "DURÉE", "TERMINÉE"]
         levels = [.beginner: "débutant", .intermediate: "intermédiaire", .advanced: "avancé"]
         beginWith = "Commencez par :"
         inBrowser = "Dans un navigateur :"

@@ -4,6 +4,9 @@ import LabCore
 struct LessonList {
     let text: String
 
+    /// The same in all languages, because scripts read them.
+    private static let columns = ["LESSON", "EXERCISES", "ABOUT", "LEVEL", "TIME", "FINISHED"]
+
     init(_ course: Course, language: String) {
         let (lessons, phrases) = (course.lessons(), Phrases(language: language))
         let rows = lessons.map { lesson in
@@ -16,6 +19,6 @@ struct LessonList {
             ]
         }
         let next = lessons.first { !$0.isFinished }.map { "\n\n\(phrases.beginWith) lab learn \($0.topology.name)" } ?? ""
-        text = Terminal.table([phrases.lessonColumns] + rows) + next + "\n\(phrases.inBrowser) lab learn --page"
+        text = Terminal.table([Self.columns] + rows) + next + "\n\(phrases.inBrowser) lab learn --page"
     }
 }

@@ -63,7 +63,9 @@ actor LivePage {
         let control = PageControl(lab, maxCheckpoints: options.maxCheckpoints) { [state] in await state.set("control", $0) }
         self.control = control
         await publishLab()
-        for terminal in terminals.values { await terminal.begin() }
+        // A lesson starts the shell on this computer itself, with its own start-up file.
+        let later = options.hasLesson && lab.workstation == nil ? PageShell.host : nil
+        for terminal in terminals.values where terminal.name != later { await terminal.begin() }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await self.options.pausesWithoutClients ? self.watchForClients() : self.watch() }
             group.addTask { try await self.watchPorts() }

@@ -70,15 +70,16 @@ public final class PseudoTerminal: Sendable {
         } onCancel: {
             Task.detached { [self] in
                 while isInUse.withLock({ $0 }) {
-                    hangUp()
-                    try await Task.sleep(for: .milliseconds(100))
+                    // A second signal would interrupt a program that cleans up, and leave its locks behind.
+                    try await Task.sleep(for: hangUp() ? .seconds(5) : .milliseconds(100))
                 }
             }
         }
     }
 
-    private func hangUp() {
+    /// Returns false if the program has not taken the terminal yet.
+    private func hangUp() -> Bool {
         let session = tcgetsid(descriptor)
-        if session > 0 { kill(-session, SIGHUP) }
+        return session > 0 && kill(-session, SIGHUP) == 0
     }
 }

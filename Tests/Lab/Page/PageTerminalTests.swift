@@ -35,6 +35,16 @@ struct PageTerminalTests {
         await terminal.end()
     }
 
+    @Test func `a program has time to clean up`() async {
+        let script = "trap 'sleep 1 && rm $0; exit' HUP; touch $0; echo locked; while :; do sleep 0.1; done"
+        let lock = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString).path
+        let terminal = PageTerminal("one", Command("sh", ["-c", script, lock]))
+        await terminal.restart()
+        _ = await output(of: terminal, until: "locked")
+        await terminal.end()
+        #expect(!FileManager.default.fileExists(atPath: lock))
+    }
+
     @Test func `a browser that shows nothing holds nobody up, and catches up later`() async {
         let script = "yes 0123456789 | head -c 5000000; echo the-end; sleep 60"
         let terminal = PageTerminal("one", Command("sh", ["-c", script]))

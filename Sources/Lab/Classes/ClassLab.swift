@@ -50,13 +50,13 @@ public struct ClassLab: Sendable {
         let lock = try await lab.waitForLock()
         defer { lock.release() }
         let wasThere = try lab.store.load(lab.name) != nil
-        let known = lab.store.progress(of: lab.name)
+        let known = try lab.lessonProgress()
         let finished = min(known?.position.step ?? finishedSteps, lab.topology.steps.count)
         let isIntact = try await hasAllMachines()
         guard finished > 0, lab.topology.isLesson, known == nil || !isIntact else {
             _ = try await LabUp(lab).run()
             // A later start does not repeat steps of another host.
-            if known == nil { try lab.store.save(LessonProgress(), of: lab.name) }
+            try lab.store.save(known ?? LessonProgress(), of: lab.name)
             return
         }
         let undo = LessonUndo(lab: lab)

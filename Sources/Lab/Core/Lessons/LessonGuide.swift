@@ -84,8 +84,8 @@ public actor LessonGuide {
         self.language = language
         self.publish = publish
         self.beginUndo = beginUndo
-        var progress = lab.store.progress(of: lab.name) ?? LessonProgress()
-        progress.adapt(to: lab.topology.steps)
+        var progress = try lab.lessonProgress() ?? LessonProgress()
+        progress.stepNames = lab.topology.steps.map(\.name)
         self.progress = progress
         effort = progress.effort ?? LessonEffort()
         values = lab.values(at: progress.position)

@@ -11,13 +11,21 @@ public struct LessonProgress: Codable, Sendable, Equatable {
     public var hints = 0
     /// Nil in files of former releases.
     public var effort: LessonEffort?
+    /// The names of the steps that ``solved`` counts. Nil in files of former releases.
+    var stepNames: [String]?
 
     public init() {}
 
-    /// Moves the position to where it belongs after a change of the lab file.
+    /// Moves the position and the marks to where they belong after a change of the lab file.
     mutating func adapt(to steps: [Step]) {
         let adapted = position.adapted(to: steps)
         if adapted != position { (position, hints) = (adapted, 0) }
+        let names = steps.map(\.name)
+        if let former = stepNames, former != names {
+            let marked = former.enumerated().filter { solved.contains($0.offset + 1) }
+            solved = Set(marked.compactMap { names.firstIndex(of: $0.element).map { $0 + 1 } })
+        }
+        stepNames = names
     }
 }
 
@@ -45,6 +53,16 @@ public struct LessonEffort: Codable, Sendable, Equatable {
 }
 
 extension Workspace {
+    /// Returns the learner's progress in the current lab file; nil if no lesson of this lab has begun.
+    package func lessonProgress() throws -> LessonProgress? {
+        guard var progress = store.progress(of: name) else { return nil }
+        if progress.stepNames == nil, let state = try store.load(name) {
+            progress.stepNames = TopologyReader.read(state.source).topology?.steps.map(\.name)
+        }
+        progress.adapt(to: topology.steps)
+        return progress
+    }
+
     /// Returns true if a learner has begun the lesson, and its machines are as they have left them.
     public func isLessonInProgress() async throws -> Bool {
         guard let state = try store.load(name), state.isComplete, state.suspension == nil, state.file == file.path,

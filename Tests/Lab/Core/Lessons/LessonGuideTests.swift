@@ -180,6 +180,24 @@ import Testing
         #expect(progress.position.step == 2 && progress.solved == [2] && progress.effort == nil)
     }
 
+    @Test func `the marks of a former release follow their exercises into a longer lesson`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        _ = try await lesson.lab.up(LessonFixture.lesson)
+        let stored = #"{"hints": 0, "position": {"captured": {}, "name": "one", "step": 2}, "solved": [2]}"#
+        try Data(stored.utf8).write(to: lesson.lab.store.progressFile("t"))
+        let longer = LessonFixture.lesson.replacing("  - name: one\n", with: "  - {name: new, text: New}\n  - name: one\n")
+        // The second visit must not move them again.
+        for current in [2, 3] {
+            try await lesson.learn(longer) { guide in
+                try await lesson.wait("the exercise") { $0.current == current && $0.phase == .learning }
+                #expect(lesson.view.exercises.map(\.isSolved) == [false, true, false, false])
+                await guide.send(.next)
+                try await lesson.wait("the last exercise") { $0.current == 3 && $0.missing != nil }
+            }
+        }
+    }
+
     // MARK: lab run
 
     private func verdicts(_ text: String, _ lesson: LessonFixture) async throws -> [StepResult.Verdict] {

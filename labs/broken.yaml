@@ -119,7 +119,11 @@ x-checks: &healthy
           - {where: {STATUS: Ready, AVAILABILITY: Active}, count: 5}
           - {where: {MANAGER STATUS: /^(Leader|Reachable)$/}, count: 3}
     missing: {en: The swarm does not have five working nodes with three managers., fr: Le swarm n'a pas cinq nœuds en service dont trois managers.}
-  - {service: db, replicas: 1, missing: &tasks {en: The services do not have all of their tasks., fr: Les services n'ont pas toutes leurs tâches.}}
+  - service: db
+    replicas: 1
+    missing: &tasks
+      en: "Not every service runs with its number of tasks: `web` 2, `api` 2, `db` 1."
+      fr: "Les services n'ont pas tous leur nombre de tâches : `web` 2, `api` 2, `db` 1."
   - {service: api, replicas: 2, missing: *tasks}
   - {service: web, replicas: 2, missing: *tasks}
   - on: host
@@ -190,8 +194,8 @@ steps:
     on: manager-1
     run: docker service update --detach --image swarmlab/shop:2 api
     mistakes:
-      - run: docker image prune --force
-        says: all of their tasks
+      - run: docker service update --detach --force api
+        says: its number of tasks
     afterwards:
       en: |
         **The cause.** `api` was updated to the tag `2.0`, which does not exist.
@@ -212,7 +216,7 @@ steps:
     fault: {start: [manager-2, manager-3]}
     mistakes:
       - on: manager-1
-        run: docker image prune --force
+        run: docker node rm --force manager-2
         says: majority
     afterwards:
       en: |
@@ -276,7 +280,7 @@ steps:
       ssh ${worker} sudo ip link set eth0 mtu 1500
       ssh ${worker} sudo rm /var/lib/boot2docker/bootlocal.sh
     mistakes:
-      - run: docker image prune --force
+      - run: docker service update --detach --force web
         says: gets its whole answer
     afterwards:
       en: |
@@ -290,6 +294,7 @@ steps:
 
         **Le plus court chemin.** Les petites réponses arrivent, les grandes non : comparez `ip link show eth0` sur tous les nœuds.
 
+  # portainer/portainer#5037
   - name: a missing secret
     break:
       - on: manager-1
@@ -326,7 +331,7 @@ steps:
       ssh ${worker} sudo iptables -D OUTPUT -p tcp --dport 2377 -j DROP
       ssh ${worker} sudo rm /var/lib/boot2docker/bootlocal.sh
     mistakes:
-      - run: docker image prune --force
+      - run: docker node update --availability active ${worker}
         says: five working nodes
     afterwards:
       en: |
@@ -355,8 +360,9 @@ steps:
     on: manager-1
     run: docker service rm $(docker service ls --quiet --filter name=review-)
     mistakes:
-      - run: docker image prune --force
-        says: all of their tasks
+      - run: docker service scale --detach web=0
+        says: its number of tasks
+        undo: docker service scale --detach web=2
     afterwards:
       en: |
         **The cause.** Forgotten services had taken all addresses of the network `back`. Each holds one, even without a task.
@@ -368,6 +374,7 @@ steps:
         **Le plus court chemin.** Les tâches de `web` attendent. `docker network inspect back` montre un `/27`, et `docker service ls` qui
         l'habite.
 
+  # docker/docs#5647
   - name: a wrong target port
     break:
       - on: manager-1
@@ -378,8 +385,9 @@ steps:
     on: manager-1
     run: docker service update --detach --publish-rm 8080 --publish-add 8080:80 web
     mistakes:
-      - run: docker image prune --force
+      - run: docker service update --detach --publish-add 80:80 web
         says: gets its whole answer
+        undo: docker service update --detach --publish-rm 80 web
     afterwards:
       en: |
         **The cause.** Port 8080 led to port 8080 of the containers, but the shop listens on 80.
@@ -407,8 +415,8 @@ steps:
       docker node rm --force worker-2
       ssh worker-2 docker swarm join --token $(docker swarm join-token --quiet worker) ${machine.manager-1.ip}:2377
     mistakes:
-      - run: docker image prune --force
-        says: gets its whole answer
+      - run: docker node update --availability drain worker-2
+        says: five working nodes
     afterwards:
       en: |
         **The cause.** `worker-2` had joined with the address of `docker0` for its data, which no other node reaches.
@@ -432,8 +440,8 @@ steps:
     on: manager-1
     run: docker service update --detach --health-cmd 'wget -q -O /dev/null 127.0.0.1' db
     mistakes:
-      - run: docker image prune --force
-        says: all of their tasks
+      - run: docker service update --detach --health-retries 5 db
+        says: its number of tasks
     afterwards:
       en: |
         **The cause.** The health check of `db` called `curl`, which its image does not have.
@@ -444,6 +452,7 @@ steps:
 
         **Le plus court chemin.** `docker service ps --no-trunc db` indique `unhealthy`, et `docker inspect` sur son conteneur dit pourquoi.
 
+  # dockersamples/docker-swarm-visualizer#35
   - name: a forgotten drain
     break:
       - on: manager-1
@@ -454,7 +463,7 @@ steps:
     on: manager-1
     run: docker node update --availability active ${worker}
     mistakes:
-      - run: docker image prune --force
+      - run: docker service update --detach --force api
         says: five working nodes
     afterwards:
       en: |
@@ -466,6 +475,7 @@ steps:
 
         **Le plus court chemin.** `docker node ls` a une colonne `AVAILABILITY`.
 
+  # odoo/docker#231
   - name: a missing network
     break:
       - on: manager-1
@@ -476,8 +486,9 @@ steps:
     on: manager-1
     run: docker service update --detach --network-add back db
     mistakes:
-      - run: docker image prune --force
+      - run: docker service update --detach --publish-add 8081:80 db
         says: gets its whole answer
+        undo: docker service update --detach --publish-rm 80 db
     afterwards:
       en: |
         **The cause.** `db` had left the network `back`, so `api` did not know its name.
@@ -500,8 +511,9 @@ steps:
     on: manager-1
     run: docker service update --detach --reserve-memory 64M web
     mistakes:
-      - run: docker image prune --force
-        says: all of their tasks
+      - run: docker service scale --detach web=1
+        says: its number of tasks
+        undo: docker service scale --detach web=2
     afterwards:
       en: |
         **The cause.** `web` reserved 64 terabytes of memory instead of megabytes.
@@ -512,6 +524,7 @@ steps:
 
         **Le plus court chemin.** `docker service ps --no-trunc web` indique `insufficient resources`.
 
+  # moby/moby#38723
   - name: no forwarding
     break:
       - on: manager-1
@@ -524,7 +537,7 @@ steps:
       ssh ${worker} sudo sysctl net.ipv4.ip_forward=1
       ssh ${worker} sudo rm /var/lib/boot2docker/bootlocal.sh
     mistakes:
-      - run: docker image prune --force
+      - run: ssh ${worker} sudo iptables -I INPUT -p tcp --dport 8080 -j ACCEPT
         says: gets its whole answer
     afterwards:
       en: |
@@ -549,8 +562,8 @@ steps:
     on: manager-1
     run: docker service update --detach --mount-rm /pictures api
     mistakes:
-      - run: docker image prune --force
-        says: all of their tasks
+      - run: sudo mkdir -p /srv/pictures
+        says: its number of tasks
     afterwards:
       en: |
         **The cause.** `api` mounted a folder that the workers do not have. Unlike `docker run -v`, a swarm does not create it.
@@ -561,6 +574,7 @@ steps:
 
         **Le plus court chemin.** `docker service ps --no-trunc api` indique le chemin.
 
+  # traefik/traefik#4324
   - name: a port in the mode host
     break:
       - on: manager-1
@@ -571,8 +585,9 @@ steps:
     on: manager-1
     run: docker service update --detach --publish-rm mode=host,target=80 --publish-add 8080:80 web
     mistakes:
-      - run: docker image prune --force
-        says: gets its whole answer
+      - run: docker service scale --detach web=3
+        says: its number of tasks
+        undo: docker service scale --detach web=2
     afterwards:
       en: |
         **The cause.** The port had the mode `host`, so only the two nodes with a task answered.
@@ -596,8 +611,9 @@ steps:
     on: manager-1
     run: docker node update --label-add storage=ssd worker-1
     mistakes:
-      - run: docker image prune --force
-        says: all of their tasks
+      - run: docker node update --label-add storage=ssd worker-2
+        says: does not show its orders
+        undo: docker node update --label-rm storage worker-2
     afterwards:
       en: |
         **The cause.** The label `storage` of `worker-1` had become `disk`, so no node fitted `db`.
@@ -610,6 +626,7 @@ steps:
         **Le plus court chemin.** La tâche est en attente. Comparez `docker service inspect --pretty db` et `docker node inspect --pretty
         worker-1`.
 
+  # docker-flow/docker-flow-swarm-listener#6
   - name: the published port inside a network
     break:
       - on: manager-1
@@ -620,8 +637,9 @@ steps:
     on: manager-1
     run: docker service update --detach --env-add BACKEND=http://api web
     mistakes:
-      - run: docker image prune --force
+      - run: docker service update --detach --publish-add 8081:80 api
         says: gets its whole answer
+        undo: docker service update --detach --publish-rm 80 api
     afterwards:
       en: |
         **The cause.** `web` asked `api` at port 8080. Inside a network, only the port of the container counts.
@@ -648,7 +666,7 @@ steps:
     on: manager-1
     run: docker swarm unlock-key --quiet | ssh manager-3 docker swarm unlock
     mistakes:
-      - run: docker image prune --force
+      - run: docker swarm unlock-key --quiet | docker swarm unlock
         says: five working nodes
     afterwards:
       en: |

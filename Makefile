@@ -165,7 +165,7 @@ test-page: test-build ## test the page of labs in Chromium
 
 LESSONS ?=
 
-test-course: test-build ## follow all lessons on the page, as a student and as a careless learner: LESSONS=stacks and SEED=17 choose
+test-course: test-build ## follow all lessons on the page, as a student and as a careless learner: LESSONS=stacks, SEED=17 and MACHINE_LIGHT=0 choose
 	LESSONS='$(LESSONS)' SEED=$(SEED) $(AS_ROOT) scripts/test/page --course
 
 test-hosts: export SWARMLAB_SWARMD = $(TESTED)/swarmd

@@ -1,6 +1,6 @@
 """Follows every shipped lesson on the page: as a student of a class, and as a careless learner. `make test-course` runs these tests.
 
-LESSONS chooses lessons, and SEED the mishaps.
+LESSONS chooses lessons, and SEED the mishaps. MACHINE_LIGHT=0 uses virtual machines.
 """
 
 import os
@@ -9,8 +9,9 @@ import zlib
 
 import pytest
 from learner import CarelessLearner, Learner
-from pages import lab, serving
-from playwright.sync_api import Page
+from pages import lab, screen, serving
+from playwright.sync_api import Page, expect
+from witness import Witness
 
 LESSONS = os.environ.get("LESSONS", "").split() or re.findall(r"^([a-z0-9-]+) +\d", lab("learn", "--language", "en"), re.MULTILINE)
 SEED = int(os.environ.get("SEED") or 1)
@@ -34,6 +35,27 @@ def test_a_careless_learner_reaches_the_end(page: Page, lesson: str) -> None:
     try:
         with serving("learn", "--page", "--no-browser", "--language", "en", "--seed", str(SEED), *instance, lesson) as address:
             page.goto(address)
-            CarelessLearner(page, SEED + zlib.crc32(lesson.encode())).follow()
+            CarelessLearner(page, Witness(*instance, lesson), SEED + zlib.crc32(lesson.encode())).follow()
+    finally:
+        lab("down", *instance, lesson)
+
+
+@pytest.mark.parametrize("lesson", {"broken"} & {*LESSONS})
+def test_a_new_service_is_no_repair(page: Page, lesson: str) -> None:
+    instance = ["--instance", "shortcut"]
+    try:
+        # With this seed, api has an unknown image.
+        with serving("learn", "--page", "--no-browser", "--language", "en", "--seed", "2", *instance, lesson) as address:
+            page.goto(address)
+            learner = Learner(page)
+            learner.wait()
+            learner.type(
+                "manager-1",
+                "docker service rm api && docker service create --quiet --name api --network back --mode global "
+                "--constraint node.role==worker --env BACKEND=http://db --secret password --env PASSWORD_FILE=/run/secrets/password "
+                "swarmlab/shop:2 && curl --silent --retry 30 --fail 127.0.0.1:8080",
+            )
+            expect(screen(page, "manager-1")).to_contain_text("-books")
+            expect(learner.lesson).to_contain_text("New ones are no repair")
     finally:
         lab("down", *instance, lesson)

@@ -4,9 +4,10 @@ import random
 import re
 import time
 
-from pages import PATIENCE
+from pages import PATIENCE, screen
 from playwright.sync_api import Locator, Page, expect
 from playwright.sync_api import TimeoutError as BrowserTimeout
+from witness import Witness
 
 # Words of the test runner, and variables without a value.
 JARGON = re.compile(r"expected |exit status|\$\{")
@@ -45,7 +46,7 @@ class Learner:
 
     def type(self, machine: str, command: str) -> None:
         self.page.get_by_role("tab", name=machine, exact=True).click()
-        expect(self.page.locator(f'[data-terminal="{machine}"] .xterm-rows')).to_contain_text("$")
+        expect(screen(self.page, machine)).to_contain_text("$")
         self.page.keyboard.type(command + "\n")
 
     def wait(self, timeout: float = 5 * PATIENCE) -> bool:
@@ -76,10 +77,11 @@ class Learner:
 
 
 class CarelessLearner(Learner):
-    """Also has mishaps, which a seed chooses. After each, the page has to say something and to offer a way on."""
+    """Also has mishaps, which a seed chooses. After each, the page has to say something true and to offer a way on."""
 
-    def __init__(self, page: Page, seed: int, mishaps: int = 2) -> None:
+    def __init__(self, page: Page, witness: Witness, seed: int, mishaps: int = 2) -> None:
         super().__init__(page)
+        self.witness = witness
         self.random = random.Random(seed)
         self.mishaps = mishaps
 
@@ -118,10 +120,14 @@ class CarelessLearner(Learner):
         self.wait()
         expect(self.lesson.locator(".notice")).to_have_count(0)
 
+    def running_machines(self) -> list[str]:
+        headings = self.page.locator('.machine:has([data-action="off"]) h3')
+        names: list[str] = headings.evaluate_all("all => all.map((heading) => heading.firstChild.textContent)")
+        return names
+
     def stumble(self) -> None:
         mishap = self.random.choice(MISHAPS)
-        cards = self.page.locator('.machine:has([data-action="off"])')
-        names = [card.locator("h3").evaluate("heading => heading.firstChild.textContent") for card in cards.all()]
+        names = self.running_machines()
         machine = self.random.choice(names) if names else None
         print(f"{self.lesson.locator('h2').inner_text()}: {mishap} on {machine}")
         if mishap == "double click":
@@ -147,5 +153,15 @@ class CarelessLearner(Learner):
         expect(said.first).to_be_visible(timeout=10_000)
         expect(self.button("undo")).to_be_enabled()
         text = self.lesson.inner_text()
-        print("  ", self.lesson.locator("#state").inner_text())
         assert not JARGON.search(self.lesson.locator("#state").inner_text()) and "${" not in text, text
+        self.expect_the_truth()
+
+    def expect_the_truth(self) -> None:
+        """A false message has ten seconds to change."""
+        state = self.lesson.locator("#state")
+        message = state.inner_text()
+        verdict = self.witness.confirms(message, self.running_machines())
+        print("  ", message, {True: "(true)", False: "(false)", None: "(not examined)"}[verdict])
+        if verdict is False:
+            expect(state).not_to_have_text(message, use_inner_text=True, timeout=10_000)
+            self.expect_the_truth()

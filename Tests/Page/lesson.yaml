@@ -38,8 +38,15 @@ steps:
     files: {stack.yml: "services:\n"}
     run: docker service create --quiet --name web --replicas 2 --publish 8080:80 whoami
     check: {service: web, replicas: 2}
+  # The file has to survive an undo, so it is in the test environment.
+  - name: wait for the test
+    on: host
+    run: test -e /run/go
+    until: 10m
   - name: read
     text: {en: Read this., fr: Lisez ceci.}
+  - name: read on
+    text: {en: 'Read this, too.', fr: Lisez aussi ceci.}
   - name: scale
     text: {en: 'Scale `web` to one replica.', fr: 'Réduisez `web` à un réplica.'}
     on: manager-1

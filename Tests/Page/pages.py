@@ -7,7 +7,7 @@ import signal
 import subprocess
 from collections.abc import Iterator
 
-from playwright.sync_api import Browser, expect, sync_playwright
+from playwright.sync_api import Browser, Locator, Page, expect, sync_playwright
 
 # In milliseconds. Busy hosts are slow, and a test that passes does not wait.
 PATIENCE = int(os.environ.get("PATIENCE", "90")) * 1000
@@ -45,3 +45,7 @@ def chromium() -> Iterator[Browser]:
         browser = playwright.chromium.launch(executable_path="/usr/bin/chromium", args=["--no-sandbox"])
         yield browser
         browser.close()
+
+
+def screen(page: Page, terminal: str) -> Locator:
+    return page.locator(f'[data-terminal="{terminal}"] .xterm-rows')

@@ -8,11 +8,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from pages import PATIENCE, lab, serving
+from pages import PATIENCE, lab, screen, serving
 from playwright.sync_api import Page, expect
-
-FOLDER = Path(__file__).parent
-LESSON = FOLDER / "lesson.yaml"
 
 
 @pytest.fixture(scope="session")
@@ -39,10 +36,6 @@ def type_command(page: Page, machine: str, command: str) -> None:
     page.get_by_role("tab", name=machine, exact=True).click()
     expect(screen(page, machine)).to_contain_text("$")
     page.keyboard.type(command + "\n")
-
-
-def screen(page: Page, machine: str):  # type: ignore[no-untyped-def]
-    return page.locator(f'[data-terminal="{machine}"] .xterm-rows')
 
 
 def eventually(condition: Callable[[], bool]) -> None:
@@ -153,68 +146,3 @@ def test_only_the_right_address_opens_the_page(page: Page, address: str) -> None
     for host in (f"127.0.0.1:{port}", "evil.example"):
         answer = ask("/socket", {**upgrade, "Host": host, "Origin": "http://evil.example"})
         assert answer.fp.read() == bytes([0x88, 2]) + (4403).to_bytes(2)
-
-
-def test_a_lesson_can_be_followed_to_its_end(page: Page) -> None:
-    # Apart from the other lab, whose machines have the same names.
-    instance = ["--instance", "lesson"]
-    try:
-        with serving("learn", "--page", "--no-browser", "--language", "en", *instance, str(LESSON)) as address:
-            page.goto(address)
-            lesson = page.locator("#lesson")
-            expect(lesson).to_contain_text("Start a service")
-            expect(lesson).to_contain_text("There is no service web yet")
-            expect(lesson.get_by_role("img", name="a picture")).to_have_js_property("naturalWidth", 40)
-            expect(lesson.locator("th em")).to_have_text("table")
-            expect(lesson).to_contain_text("A link and <token> are only text")
-            expect(lesson.get_by_text("echo no command")).to_be_hidden()
-            expect(lesson.locator("a, script, details button")).to_have_count(0)
-            assert "hacked" not in page.title()
-            lesson.get_by_role("button", name="Hint").click()
-            expect(lesson).to_contain_text("--replicas 2")
-            page.get_by_role("button", name="fr", exact=True).click()
-            expect(lesson).to_contain_text("Il n'y a pas encore de service web")
-            expect(page.get_by_role("button", name="Couper le courant: worker-1")).to_be_visible()
-            lesson.get_by_role("button", name="Revenir", exact=True).click()
-            expect(page.get_by_role("dialog").get_by_role("button")).to_have_text(["Annuler", "Revenir en arrière"])
-            page.get_by_role("dialog").get_by_role("button", name="Annuler").click()
-            page.get_by_role("button", name="en", exact=True).click()
-
-            lesson.get_by_role("button", name="Edit stack.yml").click()
-            expect(page.locator("textarea[aria-label=Editor]")).to_have_value("services:\n")
-            page.locator("textarea[aria-label=Editor]").fill("é: $(id)")
-            page.keyboard.press("Control+s")
-            expect(page.locator("#editor")).to_contain_text("Saved manager-1:stack.yml")
-            page.get_by_role("button", name="+ Terminal").click()
-            expect(screen(page, "manager-1/2")).to_contain_text("$")
-            page.keyboard.type("cat stack.yml\n")
-            expect(screen(page, "manager-1/2")).to_contain_text("é: $(id)")
-
-            lesson.get_by_role("button", name="Run on manager-1").click()
-            expect(lesson).to_contain_text("Done.")
-            with page.context.expect_page() as opened:
-                page.get_by_role("link", name=":8080").click()
-            expect(opened.value.locator("body")).to_contain_text("Hostname:")
-            expect(opened.value.locator("body")).not_to_contain_text("lab_service")
-            assert opened.value.evaluate("location.origin") != page.evaluate("location.origin")
-            page.get_by_role("tab", name="worker-1", exact=True).click()
-            lesson.get_by_role("button", name="Next").dblclick(delay=120)
-            expect(lesson).to_contain_text("Read this.")
-            lesson.get_by_role("button", name="Next").click()
-            expect(lesson).to_contain_text("Scale web to one replica")
-            expect(page.get_by_role("tab", name="manager-1", exact=True)).to_have_attribute("aria-selected", "true")
-            lesson.get_by_role("button", name="Show me").click()
-            expect(screen(page, "manager-1")).to_contain_text("docker service scale")
-            expect(lesson).to_contain_text("Done.")
-            addresses = page.locator(".address").all_inner_texts()
-            lesson.get_by_role("button", name="Undo").click()
-            page.get_by_role("dialog").get_by_role("button", name="Undo").click()
-            expect(lesson).to_contain_text("The number of replicas of web is 2, not 1")
-            expect(page.locator(".address")).to_have_text(addresses)
-            lesson.get_by_role("button", name="Skip").click()
-            page.get_by_role("dialog").get_by_role("button", name="Skip").click()
-            expect(lesson).to_contain_text("This was the last exercise")
-            page.get_by_role("button", name="All lessons").click()
-            expect(page.locator("#course .card").first).to_contain_text("Your first swarm")
-    finally:
-        lab("down", *instance, str(LESSON))

@@ -88,6 +88,13 @@ import Testing
         )
     }
 
+    @Test func `validate warns about a check that tells a learner nothing`() async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        let outcome = await fixture.lab("validate", try fixture.file(lab + "\nsteps: [{text: a, check: {on: m1, run: ls}}]"))
+        #expect(outcome.status == 0 && outcome.output.contains("has no \"missing\""))
+    }
+
     @Test func `an unknown lab is an error`() async throws {
         let fixture = try CommandLineFixture()
         defer { fixture.end() }

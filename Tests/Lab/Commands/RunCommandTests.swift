@@ -46,6 +46,13 @@ import Testing
         #expect(try String(contentsOf: junit, encoding: .utf8).contains("failures=\"1\""))
     }
 
+    @Test func `the summary counts the failed commands of another platform's lesson`() async throws {
+        let fixture = try CommandLineFixture(FakeFleet { _, _ in CommandResult(status: 127, stdout: "") })
+        defer { fixture.end() }
+        let outcome = await fixture.lab("run", try fixture.file("```.term1\ndcoker ps\n```\n", "typo.md"))
+        #expect(outcome.output.lines.last?.contains("1 passed; 1 of its commands failed") == true, "\(outcome)")
+    }
+
     @Test func `output of a machine cannot control the terminal`() async throws {
         let hostile = "\u{1B}[1A\u{1B}[2Kok    1/2  one\rall well"
         let fixture = try CommandLineFixture(FakeFleet { _, _ in CommandResult(status: 4, stdout: hostile, stderr: hostile) })

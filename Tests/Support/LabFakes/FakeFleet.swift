@@ -28,6 +28,8 @@ package final class FakeFleet: Fleet, Sendable {
         package var unresponsive: Set<String> = []
         /// Machines whose creation was interrupted.
         package var incomplete: Set<String> = []
+        /// The time for which the first machine stands still in a checkpoint.
+        package var checkpointPause: Duration?
         package var nextAddress = 101
         package var concurrent = 0
         package var mostConcurrent = 0
@@ -179,6 +181,11 @@ package final class FakeFleet: Fleet, Sendable {
 
     package func checkpoint(_ checkpoint: String, of machines: [String]) async throws {
         record("checkpoint \(checkpoint) \(machines.joined(separator: " "))")
+        if let pause = state.withLock({ $0.checkpointPause }), let first = machines.first {
+            try change(first) { $0.state = .paused }
+            try await Task.sleep(for: pause)
+            try change(first) { $0.state = .running }
+        }
         for name in machines {
             guard let machine = state.withLock({ $0.machines[name] }), !machine.isSuspended else {
                 throw FakeError("Host is suspended")

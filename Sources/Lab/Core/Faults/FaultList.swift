@@ -101,7 +101,16 @@ public struct FaultList: Sendable {
     /// Runs `body` when no other program changes the list, or the machines' state.
     private func exclusively(_ body: () async throws -> Void) async throws {
         _ = try lab.store.loadUp(lab.name)
-        let lock = try await LabLock.waiting(limit: .seconds(300), for: { try lab.store.lockFaults(lab.name) })
+        try await betweenCheckpoints {
+            let lock = try await LabLock.waiting(limit: .seconds(300), for: { try lab.store.lockFaults(lab.name) })
+            defer { lock.release() }
+            try await body()
+        }
+    }
+
+    /// Runs `body` when no checkpoint is being saved. A lesson saves one while the learner already works.
+    func betweenCheckpoints(_ body: () async throws -> Void) async throws {
+        let lock = try await LabLock.waiting(for: { try lab.store.lockMachines(lab.name, isShared: true) })
         defer { lock.release() }
         try await body()
     }
@@ -174,11 +183,13 @@ extension Fault {
         case .kill(let process): return try await list.kill(process, on: machines)
         case .begin: return try await list.begin(self)
         case .heal: return try await list.heal(machines, named: name)
-        case .powerOff: for name in machines { try await lab.fleet.kill(name) }
-        case .shutDown: for name in machines { try await lab.fleet.stop(name) }
+        case .powerOff: try await list.betweenCheckpoints { for name in machines { try await lab.fleet.kill(name) } }
+        case .shutDown: try await list.betweenCheckpoints { for name in machines { try await lab.fleet.stop(name) } }
         case .start:
-            for name in machines { try await lab.fleet.start(name) }
-            try await list.renew(machines)
+            try await list.betweenCheckpoints {
+                for name in machines { try await lab.fleet.start(name) }
+                try await list.renew(machines)
+            }
         }
         await DockerContext.update(for: lab)
     }

@@ -6,9 +6,10 @@ public final class LabLock: Sendable {
     private let descriptor: Int32
     private let path: String
 
-    package init(_ file: URL, lab: String) throws {
+    /// - Parameter isShared: admits other shared locks.
+    package init(_ file: URL, lab: String, isShared: Bool = false) throws {
         path = file.path
-        descriptor = try Self.acquire(path, lab)
+        descriptor = try Self.acquire(path, lab, isShared ? LOCK_SH : LOCK_EX)
         // Only for the error message of other processes.
         let text = Array("\(getpid())\n".utf8)
         if ftruncate(descriptor, 0) == 0 { _ = write(descriptor, text, text.count) }
@@ -35,20 +36,20 @@ public final class LabLock: Sendable {
         }
     }
 
-    /// Releases the lock and removes its file.
+    /// Releases the lock. Its last owner removes the file.
     public func release() {
         // Remove the file first. A process that opened it meanwhile sees that the path has a different file.
-        unlink(path)
+        if flock(descriptor, LOCK_EX | LOCK_NB) == 0, Self.isSameFile(descriptor, at: path) { unlink(path) }
         flock(descriptor, LOCK_UN)
     }
 
-    private static func acquire(_ path: String, _ lab: String) throws -> Int32 {
+    private static func acquire(_ path: String, _ lab: String, _ mode: Int32) throws -> Int32 {
         while true {
             let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
             guard descriptor >= 0 else {
                 throw LabError("cannot open the lock of lab \"\(lab)\" (\(path)): \(String(cString: strerror(errno)))")
             }
-            guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
+            guard flock(descriptor, mode | LOCK_NB) == 0 else {
                 defer { close(descriptor) }
                 let owner = content(descriptor)
                 throw LabError(

@@ -82,6 +82,12 @@ public struct LabStore: Sendable {
     /// Locks the list of faults, which also changes while a command uses the lab.
     func lockFaults(_ name: String) throws -> LabLock { try LabLock(folder.appending(path: ".\(name).faults.lock"), lab: name) }
 
+    /// Keeps faults, which share this lock, apart from a checkpoint, in which the machines stand still.
+    func lockMachines(_ name: String, isShared: Bool) throws -> LabLock {
+        try makeFolder()
+        return try LabLock(folder.appending(path: ".\(name).machines.lock"), lab: name, isShared: isShared)
+    }
+
     /// The name of the lab that a machine belongs to.
     public func owner(of machine: String) -> String? {
         labs().first { $0.machines.contains(machine) }?.name

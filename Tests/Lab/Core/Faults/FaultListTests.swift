@@ -82,6 +82,19 @@ struct FaultListTests {
         #expect(!lab.fleet.calls.contains { $0.contains("lab-faults") })
     }
 
+    @Test(arguments: [Fault.Verb.cut, .heal, .kill]) func `a fault waits for a checkpoint`(verb: Fault.Verb) async throws {
+        let lab = LabFixture()
+        defer { lab.end() }
+        _ = try await lab.up(Self.file)
+        let workspace = try lab.workspace(Self.file)
+        lab.fleet.state.withLock { $0.checkpointPause = .seconds(1) }
+        async let checkpoint = LabCheckpoints(workspace).create("exercise")
+        while !lab.fleet.calls.contains(where: { $0.hasPrefix("checkpoint") }) { try await Task.sleep(for: .milliseconds(10)) }
+        try await Self.fault(verb, ["a"]).apply(to: workspace)
+        #expect(try LabCheckpoints(workspace).all().map(\.name) == ["exercise"])
+        #expect(try await checkpoint.faults == [])
+    }
+
     @Test func `a rewind brings back the faults of the checkpoint, for the rest of their time`() async throws {
         let lab = LabFixture()
         defer { lab.end() }

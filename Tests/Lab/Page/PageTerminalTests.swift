@@ -36,7 +36,7 @@ struct PageTerminalTests {
     }
 
     @Test func `a program has time to clean up`() async {
-        let script = "trap 'sleep 1 && rm $0; exit' HUP; touch $0; echo locked; while :; do sleep 0.1; done"
+        let script = "trap 'trap - HUP; sleep 1 && rm $0; exit' HUP; touch $0; echo locked; while :; do sleep 0.1; done"
         let lock = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString).path
         let terminal = PageTerminal("one", Command("sh", ["-c", script, lock]))
         await terminal.restart()

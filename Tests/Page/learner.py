@@ -63,10 +63,15 @@ class Learner:
                     break
         elif self.enabled("solution").count():
             self.button("solution").click()
-        self.enabled("next").wait_for(timeout=timeout)
+        try:
+            self.enabled("next").wait_for(timeout=timeout)
+        except BrowserTimeout as error:
+            error.add_note("The page shows:\n" + self.page.locator("body").inner_text())
+            raise
 
     def go_on(self) -> None:
         title = self.lesson.locator("h2").inner_text()
+        print(time.strftime("%X"), "done:", title)
         self.button("next").click()
         expect(self.lesson.locator("h2")).not_to_have_text(title)
 

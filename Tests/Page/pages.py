@@ -16,7 +16,7 @@ expect.set_options(timeout=PATIENCE)
 
 def lab(*arguments: str) -> str:
     """Runs a command of `lab` and returns its output."""
-    done = subprocess.run(["lab", *arguments], capture_output=True, text=True, timeout=300, check=False)
+    done = subprocess.run(["lab", *arguments], capture_output=True, text=True, timeout=4 * PATIENCE / 1000, check=False)
     assert done.returncode == 0, f"lab {' '.join(arguments)}: {done.stdout}{done.stderr}"
     return done.stdout
 

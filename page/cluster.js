@@ -74,7 +74,7 @@ export class Cluster {
     }, sign, " ", say(`${name}Short`));
     const asked = (name, cost, command) => () => {
       const warning = command !== "drain" && this.costsQuorum(machine) ? ` ${say("costsQuorum")}` : "";
-      ask(`${say(name)}: ${machine.name}`, say(cost, machine.name) + warning, send(command));
+      ask(say("about", say(name), machine.name), say(cost, machine.name) + warning, send(command));
     };
     if (machine.state === "Not created") return [];
     if (!isRunning) return [button("start", "▶", send("start"))];

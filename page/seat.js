@@ -50,6 +50,7 @@ export class Seat {
     const content = role === "trainer" ? this.trainerBar(seat, id) : this.studentBar(seat);
     bar.hidden = !content.length;
     fill(bar, content);
+    bar.classList.toggle("quiet", bar.childNodes.length === 1 && bar.firstChild.nodeName === "BUTTON");
   }
 
   /** Continues in the language of the form for the key, the first time that a student comes. */
@@ -100,6 +101,7 @@ export class Seat {
     this.#drawn = null;
     const bar = byID("seat");
     bar.hidden = false;
+    bar.classList.remove("quiet");
     fill(bar, say("otherHosts"), hosts.filter((host) => host.startsWith("https://")).map((host) =>
       element("a", { href: `${host}/#${this.connection.entry.key}` }, host)));
   }

@@ -71,6 +71,14 @@ def test_a_second_terminal_sees_what_the_editor_has_saved(page: Page, lesson: Lo
     expect(screen(page, "manager-1/2")).to_contain_text("é: $(id)")
 
 
+def test_the_last_line_of_a_terminal_is_whole_in_any_window(page: Page, lesson: Locator) -> None:
+    # Lines are 15 pixels high.
+    for height in range(720, 736):
+        page.set_viewport_size({"width": 1280, "height": height})
+        page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+        expect(screen(page, "manager-1").locator("> div").last).to_be_in_viewport(ratio=1)
+
+
 def test_a_lesson_can_be_followed_to_its_end(page: Page, lesson: Locator) -> None:
     learner = Learner(page)
     lesson.get_by_role("button", name="Run on manager-1").click()

@@ -9,14 +9,14 @@ lesson:
   title: {en: Recovery, fr: La reprise après sinistre}
   order: 130
   level: advanced
-  duration: 25m
+  duration: 30m
   goals:
     en: |
-      * Make a backup of a swarm.
+      * Make a backup of a swarm, and restore it.
       * Replace a manager that will not return.
       * Bring back a swarm that has lost its majority.
     fr: |
-      * Sauvegarder un swarm.
+      * Sauvegarder un swarm, et le restaurer.
       * Remplacer un manager qui ne reviendra pas.
       * Rétablir un swarm qui a perdu sa majorité.
   summary:
@@ -189,3 +189,62 @@ steps:
     check: [{node: manager-2, exists: false}, {node: spare, exists: false}]
     mistakes:
       - {run: docker rm manager-2 spare, says: still lists `manager-2`}
+
+  - name: make the backup of last night
+    on: manager-1
+    run: |
+      docker service inspect --format '{{.ID}}' shop
+      sudo systemctl stop ${program}
+      sudo tar czf last-night.tgz ${state}
+      sudo systemctl start ${program}
+    capture: {shop: '^(\S+)'}
+
+  - {name: a colleague removes the shop, on: manager-1, run: docker service rm shop, until: 2m}
+
+  - name: restore the backup
+    text:
+      en: |
+        # Back to last night
+        A colleague has removed `shop`, and nobody remembers its options. No number of managers helps against that, but a backup does.
+
+        `last-night.tgz` on `manager-1` was made as you made yours. Put its files in the place of `${state}`, while `${program}` is
+        stopped.
+      fr: |
+        # Retour à la nuit dernière
+        Un collègue a supprimé `shop`, et personne ne se souvient de ses options. Multiplier les managers n'y change rien : il faut une
+        sauvegarde.
+
+        `last-night.tgz`, sur `manager-1`, a été fait comme le vôtre. Mettez ses fichiers à la place de `${state}`, pendant que
+        `${program}` est arrêté.
+    hint:
+      en: ["Remove the folder first: old and new files must not mix.", "`tar` has saved the paths without their first `/`. Unpack with `-C /`."]
+      fr: ["Supprimez d'abord le dossier : anciens et nouveaux fichiers ne doivent pas se mêler.", "`tar` a enregistré les chemins sans leur premier `/`. Extrayez avec `-C /`."]
+    on: manager-1
+    run: |-
+      sudo systemctl stop ${program}
+      sudo rm -r ${state}
+      sudo tar xzf last-night.tgz -C /
+      sudo systemctl start ${program}
+    until: 2m
+    check:
+      - service: shop
+      - on: manager-1
+        run: docker service inspect ${shop}
+        missing:
+          en: This `shop` is a new service, not the one from the backup.
+          fr: Ce `shop` est un nouveau service, pas celui de la sauvegarde.
+    mistakes:
+      - {run: sudo tar xzf last-night.tgz, says: There is no service `shop`}
+      - {run: docker service create --detach --name shop swarmlab/shop:1, says: is a new service}
+    afterwards:
+      en: |
+        All changes since the backup are lost. If the backup is from a swarm of several managers, the restored one waits for the others:
+        finish with `docker swarm init --force-new-cluster`.
+      fr: |
+        Tout ce qui a changé depuis la sauvegarde est perdu. Si elle vient d'un swarm à plusieurs managers, celui qui est restauré attend
+        les autres : terminez par `docker swarm init --force-new-cluster`.
+
+  - name: the shop answers again
+    proof: true
+    until: 2m
+    expect: {http: {url: "http://${machine.manager-1.ip}:8080/", contains: Shop 1}}

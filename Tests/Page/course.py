@@ -6,6 +6,7 @@ LESSONS chooses lessons, and SEED the mishaps. MACHINE_LIGHT=0 uses virtual mach
 import os
 import re
 import zlib
+from pathlib import Path
 
 import pytest
 from learner import CarelessLearner, Learner
@@ -18,7 +19,9 @@ SEED = int(os.environ.get("SEED") or 1)
 
 
 @pytest.mark.parametrize("lesson", LESSONS)
-def test_a_student_can_do_the_lesson(page: Page, lesson: str) -> None:
+def test_a_student_can_do_the_lesson(page: Page, lesson: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    # The sheet with the keys goes into the current folder.
+    monkeypatch.chdir(tmp_path)
     port = str(20000 + zlib.crc32(lesson.encode()) % 1000)
     try:
         output = lab("class", "up", lesson, "--students", "1", "--address", "127.0.0.1", "--port", port, "--overcommit")

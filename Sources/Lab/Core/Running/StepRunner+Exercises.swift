@@ -63,10 +63,7 @@ extension StepRunner {
                 actual: "all of them hold already: nothing shows that a learner is done")
         }
         for mistake in proofs.contains(.mistakes) ? exercise.mistakes : [] {
-            if let reason = try await disprove(mistake, exercise.checks, within: min(step.timeout, .seconds(120)), number, values)
-            {
-                return reason
-            }
+            if let reason = try await disprove(mistake, exercise.checks, within: step.timeout, number, values) { return reason }
         }
         return nil
     }

@@ -155,6 +155,10 @@ package struct FakeSwarmControl: SwarmClient {
             if let left = state.failingJoins[name], left > 0 {
                 state.failingJoins[name] = left - 1
                 state.failed.insert(name)
+                // Docker keeps the node of such a join, without a name.
+                state.counter += 1
+                let node = SwarmNode(id: "node\(state.counter)", hostname: "", role: .worker, address: address, isLeader: false)
+                state.clusters[String(token.prefix { $0 != "/" })]?.nodes.append(node)
                 throw FakeError(Self.background)
             }
             let parts = token.split(separator: "/").map(String.init)

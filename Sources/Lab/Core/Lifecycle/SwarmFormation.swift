@@ -74,7 +74,15 @@ struct SwarmFormation: Sendable {
         try await joinedWorkers
         changes += workers.map { "\($0.machine.name) joined as worker" }
         changes += try await waitUntilComplete(leader)
+        if !outside.isEmpty { await removeNamelessNodes(since: nodes, leader) }
         return changes
+    }
+
+    /// Removes the nodes that Docker keeps of failed joins. They do no harm if a busy manager refuses.
+    private func removeNamelessNodes(since former: [SwarmNode], _ leader: Member) async {
+        for node in (try? await leader.control.nodes()) ?? [] where node.hostname.isEmpty {
+            if !former.contains(where: { $0.id == node.id }) { try? await leader.control.removeNode(node.id, force: true) }
+        }
     }
 
     // MARK: Current state

@@ -35,8 +35,12 @@ workers: 1
 steps:
   - name: create a service on every machine
     on: manager-1
-    run: docker service create --quiet --name web --mode global --publish 8080:80 whoami
+    run: docker service create --detach --name web --mode global --publish 8080:80 whoami
+
+  # A step of its own, which a lesson can repeat when a busy host needs longer.
+  - name: the service runs
     timeout: 10m
+    expect: {services: {web: 4}}
 
   - name: every machine answers
     proof: true

@@ -62,7 +62,7 @@ public struct LabCheckpoints: Sendable {
                 "lab \"\(lab.name)\" already has a checkpoint \"\(name)\" from \(old.created.formatted(.iso8601)); "
                     + "choose another name, or replace it with --replace")
         }
-        let lock = try await LabLock.waiting(for: { try lab.store.lockMachines(lab.name, isShared: false) })
+        let lock = try await lab.store.lockMachines(lab.name, isShared: false)
         defer { lock.release() }
         let machines = try await machinesToSave()
         try await removeIncomplete()

@@ -110,7 +110,7 @@ public struct FaultList: Sendable {
 
     /// Runs `body` when no checkpoint is being saved. A lesson saves one while the learner already works.
     func betweenCheckpoints(_ body: () async throws -> Void) async throws {
-        let lock = try await LabLock.waiting(for: { try lab.store.lockMachines(lab.name, isShared: true) })
+        let lock = try await lab.store.lockMachines(lab.name, isShared: true)
         defer { lock.release() }
         try await body()
     }

@@ -82,10 +82,11 @@ public struct LabStore: Sendable {
     /// Locks the list of faults, which also changes while a command uses the lab.
     func lockFaults(_ name: String) throws -> LabLock { try LabLock(folder.appending(path: ".\(name).faults.lock"), lab: name) }
 
-    /// Keeps faults, which share this lock, apart from a checkpoint, in which the machines stand still.
-    func lockMachines(_ name: String, isShared: Bool) throws -> LabLock {
+    /// Waits for the lock that keeps faults, which share it, apart from a checkpoint, in which the machines stand still.
+    func lockMachines(_ name: String, isShared: Bool) async throws -> LabLock {
         try makeFolder()
-        return try LabLock(folder.appending(path: ".\(name).machines.lock"), lab: name, isShared: isShared)
+        let file = folder.appending(path: ".\(name).machines.lock")
+        return try await LabLock.waiting(limit: .seconds(600), for: { try LabLock(file, lab: name, isShared: isShared) })
     }
 
     /// The name of the lab that a machine belongs to.

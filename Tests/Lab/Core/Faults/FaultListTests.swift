@@ -95,6 +95,15 @@ struct FaultListTests {
         #expect(try await checkpoint.faults == [])
     }
 
+    @Test func `faults keep a checkpoint out until the last one is done`() throws {
+        let file = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
+        let (first, second) = (try LabLock(file, lab: "t", isShared: true), try LabLock(file, lab: "t", isShared: true))
+        first.release()
+        #expect(throws: LabError.self) { try LabLock(file, lab: "t") }
+        second.release()
+        #expect(!FileManager.default.fileExists(atPath: file.path))
+    }
+
     @Test func `a rewind brings back the faults of the checkpoint, for the rest of their time`() async throws {
         let lab = LabFixture()
         defer { lab.end() }

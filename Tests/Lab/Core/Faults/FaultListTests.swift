@@ -82,7 +82,8 @@ struct FaultListTests {
         #expect(!lab.fleet.calls.contains { $0.contains("lab-faults") })
     }
 
-    @Test(arguments: [Fault.Verb.cut, .heal, .kill]) func `a fault waits for a checkpoint`(verb: Fault.Verb) async throws {
+    @Test(.timeLimit(.minutes(5)), arguments: [Fault.Verb.cut, .heal, .kill])
+    func `a fault waits for a checkpoint`(verb: Fault.Verb) async throws {
         let lab = LabFixture()
         defer { lab.end() }
         _ = try await lab.up(Self.file)

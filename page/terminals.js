@@ -1,3 +1,5 @@
+import "./terminal/xterm.js";
+import "./terminal/xterm-addon-fit.js";
 import { Editor } from "./editor.js";
 import { element, match } from "./elements.js";
 import { textSize } from "./panes.js";

@@ -1,5 +1,6 @@
 // @ts-check
 // Markdown of lessons. marked writes HTML, which is parsed where nothing runs or loads; only what is listed here is built again.
+import "./terminal/marked.js";
 import { element } from "./elements.js";
 
 /**

@@ -75,7 +75,7 @@ def test_a_class_learns_and_its_trainer_helps(page: Page, school: School) -> Non
         assert time.monotonic() < deadline, "the server does not start"
         time.sleep(0.1)
     # Browsers cancel requests while machines start, because that changes the networks of their computer.
-    page.route("**/phrases.js", lambda route: route.abort("internetdisconnected"), times=1)
+    page.route("**/marked.js", lambda route: route.abort("internetdisconnected"), times=1)
     # A key from a printed sheet.
     page.goto("https://127.0.0.1:8443/")
     page.get_by_label("Your key").fill("wrong")

@@ -13,7 +13,8 @@ try() {
     # The kernel is prepared, and the bridges of this computer are as unfiltered as before.
     (($(cat /proc/sys/fs/inotify/max_user_instances) >= 1024 && $(cat /proc/sys/net/bridge/bridge-nf-call-iptables) == 0))
     run 'machine kill n2'
-    virsh -c lxc:///system destroy n1@alice
+    # libvirt misses the container's group if systemd was the first to remove it.
+    OUTPUT=$(virsh -c lxc:///system destroy n1@alice 2>&1) || tee /dev/stderr <<<"$OUTPUT" | grep -q 'fs/cgroup/.*No such file'
     eventually 30 eval '! pgrep -a "dockerd|httpd"'
     run 'lab down own'
     nothing_is_left

@@ -56,11 +56,22 @@ struct ContainerDriver: DomainDriver {
             try? domain.detachDevice(xml: ContainerXML.interface(network: network, mac: mac), live: true, config: false)
         }
         try? domain.killInit()
+        if try endsSoon(domain) { return }
+        do {
+            try domain.destroy()
+        } catch {
+            // libvirt fails if the container ends meanwhile, or if systemd removes its group first.
+            guard try endsSoon(domain) else { throw error }
+        }
+    }
+
+    /// Waits up to two seconds for a container to end. Blocks.
+    private func endsSoon(_ domain: Domain) throws -> Bool {
         for _ in 0..<100 {
-            guard try domain.isActive else { return }
+            guard try domain.isActive else { return true }
             usleep(20_000)
         }
-        if try domain.isActive { try domain.destroy() }
+        return false
     }
 
     func removeFiles() async throws {

@@ -327,7 +327,7 @@ lint: lint-sources lint-generated ## both of the following
 lint-generated: test-compile ## check that docs/commands.md and the code of the protocols are up to date
 	scripts/lint/generated $(SCRATCH)/$(CONFIGURATION)
 
-lint-sources: setup-tests ## check formatting, scripts and the language of comments, without a build
+lint-sources: setup-tests page ## check formatting, scripts and the language of comments, without a build
 	$(MANY_FILES) swift format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
 	scripts/lint/imports
 	scripts/lint/language

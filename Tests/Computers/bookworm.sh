@@ -3,7 +3,6 @@
 SUITE=bookworm INCLUDE=libvirt-daemon-driver-lxc MINUTES=60 USES_KVM=yes
 
 try() {
-    keep_timers_going
     is_ordinary
     virsh -c qemu:///system capabilities | grep '<model>apparmor</model>'
     run 'lab run one-node.yaml'

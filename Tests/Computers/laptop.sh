@@ -3,7 +3,6 @@
 SUITE=bookworm MINUTES=60 USES_KVM=yes
 
 try() {
-    keep_timers_going
     if is_first_boot; then
         # The lab is created while the clock is fast, and survives the correction.
         date --set '12 hours'

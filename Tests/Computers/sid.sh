@@ -3,7 +3,6 @@
 SUITE=sid INCLUDE=libvirt-daemon-driver-lxc MINUTES=60 USES_KVM=yes
 
 try() {
-    keep_timers_going
     [[ $(/sbin/ldconfig --print-cache) != *libxml2.so.2\ * ]]
     run 'lab --version && virsh -c qemu:///system version'
     serves_on_two_machines

@@ -4,7 +4,6 @@ INCLUDE=libvirt-daemon-driver-lxc,skopeo,login MINUTES=60 UNPACKS=yes
 
 try() {
     is_ordinary
-    modprobe --remove kvm_amd || :
     new_member_needs_no_new_login
     prints '23 steps, 23 passed' 'lab run --light tutorial-3-nodes'
     run 'LANG=C.UTF-8 TERM=xterm /opt/swarmlab/scripts/test/follow-lesson tutorial-3-nodes'

@@ -10,7 +10,8 @@ try() {
         date --set '12 hours ago'
         eventually 120 lab_is_well
         rewinds
-        rtcwake --utc --mode mem --seconds 120
+        # After the deeper mode "mem", the emulated computer resets itself.
+        rtcwake --utc --mode freeze --seconds 120
         eventually 120 lab_is_well
         reboot_once
     fi

@@ -15,13 +15,16 @@ from swarm import ROLES, Swarm, UnavailableError, VirtualSwarm
 Facts = dict[str, set[str]]
 
 TIMES = {"CreatedAt", "UpdatedAt", "Created", "StartedAt", "CompletedAt", "LastExecution", "Timestamp"}
+LOCAL_DRIVERS = {"bridge", "macvlan", "ipvlan"}
 SETTLED = {"pending", "running", "complete", "shutdown", "failed", "rejected", "orphaned"}
 ANONYMOUS = [
     (re.compile(r"\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b"), "<hex>"),
     (re.compile(r"\b[0-9a-z]{25}\b"), "<id>"),
     (re.compile(r"\bnode-\d\b"), "<machine>"),
+    # Each engine goes round its pools for local networks.
+    (re.compile(r"\b(?:172|192\.168)(?:\.\d+){2,3}(?:/\d+)?"), "<address>"),
     # Steps choose addresses that end in 50 or 60, and the swarm all others.
-    (re.compile(r"\b(?:10|172)\.\d+\.\d+\.\d+\b(?<!\.50)(?<!\.60)"), "<address>"),
+    (re.compile(r"\b10\.\d+\.\d+\.\d+\b(?<!\.50)(?<!\.60)"), "<address>"),
 ]
 
 
@@ -104,14 +107,17 @@ class Observation:
     def _add_services(self) -> None:
         for service in self._services:
             name = service["Spec"]["Name"]
-            self._add(f"service {name}", service)
+            places = service["Endpoint"].get("VirtualIPs", [])
+            self._add(f"service {name}", service | {"Endpoint": service["Endpoint"] | {"VirtualIPs": [p for p in places if "Addr" in p]}})
+            self._add(f"service {name} VirtualIPs without address", [place["NetworkID"] for place in places if "Addr" not in place])
             tasks = [task for task in self._tasks if task["ServiceID"] == service["ID"]]
             current = [task for task in tasks if task["DesiredState"] in ("running", "complete")]
             self._add(f"tasks {name}", Counter(task["Status"]["State"] for task in current))
             for task in current:
                 status = {key: task["Status"].get(key) for key in ("Message", "Err", "PortStatus")}
                 networks = [place["Network"]["ID"] for place in task.get("NetworksAttachments", [])]
-                self._add(f"task {name}", {"Spec": task["Spec"], "Status": status, "Networks": sorted(map(self.normalized, networks))})
+                self._add(f"task {name}", {"Spec": task["Spec"], "Status": status})
+                self._add(f"task {name} {task['Status']['State']} Networks", sorted(map(self.normalized, networks)))
 
     def _add_networks(self) -> None:
         for network in self._networks:
@@ -183,7 +189,7 @@ class Observation:
             inside = Inside(self._swarm.root(role) / "proc" / str(container["State"]["Pid"]))
             networks = container["NetworkSettings"]["Networks"]
             try:
-                self._add_files(name, inside)
+                self._add_files(name, inside, has_local_network=any(self._driver(network) in LOCAL_DRIVERS for network in networks))
                 if "host" in networks:
                     continue
                 for destination, mtu in inside.routes():
@@ -198,16 +204,21 @@ class Observation:
             except OSError as error:
                 raise UnavailableError(f"container {name}: {error}") from error
 
-    def _add_files(self, name: str, inside: Inside) -> None:
+    def _add_files(self, name: str, inside: Inside, *, has_local_network: bool) -> None:
         self._add(f"inside {name} environment", inside.environment())
         for mount in inside.mounts():
             path, mode = mount.split()
             self._add(f"inside {name} mount {path}", mode)
             if path.startswith(("/run/secrets/", "/k", "/etc/k", "/etc/resolv", "/etc/hosts")):
-                self._add(f"inside {name} file {path}", inside.file(path))
+                place = " in a node-local network" if has_local_network and path == "/etc/hosts" else ""
+                self._add(f"inside {name}{place} file {path}", inside.file(path))
+
+    def _driver(self, name: str) -> str:
+        """Returns the driver of a swarm network, and nothing for other networks."""
+        return next((network["Driver"] for network in self._networks if network["Name"] == name and network["Scope"] == "swarm"), "")
 
     def _is_overlay(self, name: str) -> bool:
-        return any(network["Name"] == name and network["Driver"] == "overlay" for network in self._networks)
+        return self._driver(name) == "overlay"
 
     def _network_of(self, destination: str) -> str:
         for network in self._networks:

@@ -18,6 +18,10 @@ from steps import Step, Typist
 from swarm import Swarm, VirtualSwarm
 
 
+#: A difference, and the number of steps that have led to it.
+Finding = tuple[int, Difference]
+
+
 def simpler(steps: list[Step], difference: Difference) -> Iterator[list[Step]]:
     """Yields shorter sequences, those that save most first. The last step stays."""
     names = steps[-1].names | Step("", difference.path).names
@@ -46,6 +50,12 @@ def shrunk(comparison: Comparison, steps: list[Step], difference: Difference, kn
     return steps
 
 
+def repeated(comparison: Comparison, steps: list[Step], findings: list[Finding], known: set[str]) -> list[Finding]:
+    """Returns the findings that a second run has, too. Docker's gossip and the order of events differ from run to run."""
+    again = {difference.kind for _, difference in comparison.run(steps[: findings[-1][0]], known)} if findings else set()
+    return [(count, difference) for count, difference in findings if difference.kind in again]
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("seeds", type=int, nargs="*", help="sequences to run; without any, new ones until the time is over")
@@ -66,13 +76,18 @@ def main() -> int:
     new = itertools.takewhile(lambda _: time.monotonic() < end, itertools.count(random.randrange(10**6)))
     seeds: Iterable[int] = arguments.seeds or new
     known: set[str] = set()
-    sequences = steps_run = 0
+    sequences = steps_run = unsteady = 0
     for seed in seeds:
         steps = Typist(seed, options).sequence(arguments.length)
         start, comparison.steps_run = time.monotonic(), 0
-        findings = list(comparison.run(steps, known))
+        seen = list(comparison.run(steps, known))
         sequences, steps_run = sequences + 1, steps_run + comparison.steps_run
-        print(f"seed {seed}: {comparison.steps_run} steps in {time.monotonic() - start:.0f} s, {len(findings)} new differences")
+        print(f"seed {seed}: {comparison.steps_run} steps in {time.monotonic() - start:.0f} s, {len(seen)} new differences")
+        findings = repeated(comparison, steps, seen, known)
+        for count, difference in seen:
+            if (count, difference) not in findings:
+                print(f"Not again in a second run, after {steps[count - 1]}\n{difference}")
+        unsteady += len(findings) < len(seen)
         known |= {difference.kind for _, difference in findings}
         for count, group in itertools.groupby(findings, key=lambda finding: finding[0]):
             differences = [difference for _, difference in group]
@@ -80,6 +95,7 @@ def main() -> int:
             print("", *script, "", *differences, "", sep="\n")
         sys.stdout.flush()
     print(f"{sequences} sequences, {steps_run} steps, {len(known)} kinds of differences that are not intended")
+    print(f"{unsteady} sequences with a difference in only one of two runs")
     return 1 if known else 0
 
 

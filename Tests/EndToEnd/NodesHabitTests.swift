@@ -19,7 +19,8 @@ struct NodesHabitTests {
         try await cluster.running(1, of: "web")
         let checks = [
             connectsLater, hasOneNetworkID, recreatesWithFixedAddress, sparesLabelledNetworks, runsJobsAgain, sharesAliases,
-            acceptsBuiltInNetworksByID, usesNodeLocalNetworks, isolatesInIngress, describesSwarmInMetrics, reportsMissingLogs,
+            acceptsBuiltInNetworksByID, outlivesNetworks, rejoinsFirstNetwork, usesNodeLocalNetworks, isolatesInIngress,
+            describesSwarmInMetrics, reportsMissingLogs,
         ]
         for check in checks {
             do {
@@ -172,6 +173,32 @@ struct NodesHabitTests {
         try #require(response.status == 201, "\(response)")
         try await cluster.running(1, of: "exporter")
         try await cluster[1].sh("docker service rm exporter")
+    }
+
+    private func outlivesNetworks(_ cluster: Cluster) async throws {
+        let (manager, worker) = (cluster[1], cluster[2])
+        try await manager.sh("docker network create -d overlay --attachable --subnet 10.0.91.0/24 brief")
+        try await worker.sh("docker create --name debug --network brief --network-alias tool whoami")
+        try await manager.sh("docker network rm brief")
+        try await eventually("the worker has left the network") {
+            try await worker.sh("docker network ls -q -f name=brief").isEmpty
+        }
+        #expect(try await !worker.attempt("docker start debug").succeeded)
+        try await manager.sh("docker network create -d overlay --attachable --subnet 10.0.92.0/24 brief")
+        try await worker.sh("docker start debug")
+        try await eventually("the container answers in the new network", within: .seconds(30)) {
+            try await manager.attempt("docker run --rm --network brief busybox wget -qO- -T 2 http://tool/").succeeded
+        }
+        try await worker.sh("docker rm -f debug")
+    }
+
+    private func rejoinsFirstNetwork(_ cluster: Cluster) async throws {
+        try await cluster[2].sh(
+            "docker run -d --name back --network shared whoami && docker network disconnect shared back && docker restart back")
+        try await eventually("the container answers in its first network", within: .seconds(30)) {
+            try await cluster[1].attempt("docker run --rm --network shared busybox wget -qO- -T 2 http://back/").succeeded
+        }
+        try await cluster[2].sh("docker rm -f back")
     }
 
     private func usesNodeLocalNetworks(_ cluster: Cluster) async throws {

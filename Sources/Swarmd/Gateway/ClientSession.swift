@@ -70,7 +70,7 @@ struct ClientSession {
             case .createContainer:
                 guard let target, try await serveCreation(head, request, target, &engine) else { return }
             case .startContainer(let name):
-                guard try await serveStart(of: name, head, request, &engine) else { return }
+                guard let target, try await serveStart(of: name, head, request, target, &engine) else { return }
             case .engine, .ping:
                 guard try await forward(head, request, route, &engine) else { return }
             case .unknown:

@@ -149,6 +149,9 @@ public struct TaskRecord: Codable, Sendable, Equatable {
     /// True if the task only attaches a standalone container to a network.
     public var isAttachment: Bool { spec.runtime == Self.attachmentRuntime }
 
+    /// True for the attachment of a container that does not run. Former releases report no process, so theirs always run.
+    public var isStoppedContainer: Bool { isAttachment && status.container?.pid == 0 }
+
     public var hasLocalNetworks: Bool { networks.contains { $0.localSpec != nil } }
 
     /// The name of the task's container: `web.1.<id>`, or `web.<node>.<id>` for global services.

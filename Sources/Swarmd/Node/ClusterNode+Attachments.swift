@@ -51,6 +51,10 @@ extension ClusterNode {
         await releaseAddresses(await worker.disconnected(container, from: network))
     }
 
+    public func attachedNetworks(of container: String) async -> Set<String> {
+        await state.node?.agent.worker.attachedNetworks(of: container) ?? []
+    }
+
     public func checkStart(of container: String) async throws -> String? {
         try await state.node?.agent.worker.checkStart(of: container)
     }

@@ -50,7 +50,11 @@ public struct Orchestrator {
         mayRetryScheduling = true
     }
 
-    public mutating func removeNetwork(_ id: String) { addresses.removeNetwork(id) }
+    /// Also detaches the stopped containers in it.
+    public mutating func removeNetwork(_ id: String) {
+        addresses.removeNetwork(id)
+        for task in tasks.values where task.isAttachment && task.spec.networkIDs.contains(id) { detachedTasks.insert(task.id) }
+    }
 
     public mutating func put(_ peer: NetworkPeer) { addresses.put(peer) }
 
@@ -91,7 +95,10 @@ public struct Orchestrator {
         record(task)
         if services[task.serviceID] != nil { pendingServices.insert(task.serviceID) }
         // A container that is gone leaves no history.
-        if task.isAttachment, task.status.state.isTerminal || nodes[task.nodeID ?? ""] == nil { detachedTasks.insert(task.id) }
+        guard task.isAttachment else { return }
+        if task.status.state.isTerminal || nodes[task.nodeID ?? ""] == nil || !task.spec.networkIDs.allSatisfy(knows) {
+            detachedTasks.insert(task.id)
+        }
     }
 
     public mutating func removeTask(_ id: String) {

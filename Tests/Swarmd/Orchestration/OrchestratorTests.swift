@@ -153,6 +153,20 @@ struct Harness {
         #expect(harness.wanted().count == expected)
     }
 
+    @Test(arguments: [("none", "stop-first", 0), ("none", "start-first", 0), ("on-failure", "stop-first", 1)])
+    func `the restart condition also holds for the tasks of a drained node`(_ condition: String, _ order: String, _ expected: Int)
+        throws
+    {
+        var service = Fixture.service("web", Fixture.replicated(1), TaskSpec(restartPolicy: RestartPolicy(condition: condition)))
+        service.spec.updateConfig = UpdateConfig(order: order)
+        var harness = Harness(service)
+        harness.settle()
+        let first = try #require(harness.wanted().first)
+        harness.orchestrator.put(Fixture.node(try #require(first.nodeID), availability: .drain))
+        harness.wait(.seconds(100))
+        #expect(harness.tasks[first.id]?.desiredState == .shutdown && harness.wanted().count == expected)
+    }
+
     @Test func `a task restarts at most as often as allowed`() {
         var harness = Harness(
             Fixture.service("web", Fixture.replicated(1), TaskSpec(restartPolicy: RestartPolicy(delay: 0, maxAttempts: 2))))

@@ -87,6 +87,9 @@ extension Worker {
         attachments.values.filter { $0.containerID == container && !$0.isReleased }.sorted { $0.task.id < $1.task.id }
     }
 
+    /// Returns the IDs of the networks in which a container has a reservation.
+    public func attachedNetworks(of container: String) -> Set<String> { Set(attachments(of: container).compactMap(\.networkID)) }
+
     /// Reports whether a container runs, and completes the set-up of its networks if it does.
     ///
     /// - Parameter left: the resolver of a network that it has just left.
@@ -188,12 +191,15 @@ extension Worker {
     }
 
     /// Removes an attachment that managers have deleted. Its container is disconnected, because its address may be reassigned.
+    ///
+    /// A stopped container keeps its place in a removed network: its next start joins a new network of that name.
     func remove(attachment id: String) {
         guard let attachment = attachments.removeValue(forKey: id) else { return }
         store.remove(id)
         unreported.remove(id)
+        let keepsPlace = attachment.task.isStoppedContainer && nodeNetworks.networks[attachment.networkID ?? ""] == nil
         Task {
-            if !attachment.isReleased { await disconnect([attachment]) }
+            if !attachment.isReleased, !keepsPlace { await disconnect([attachment]) }
             if attachment.task.hasLocalNetworks { removeUnusedLocalNetworks() }
         }
     }

@@ -6,7 +6,7 @@ import NIOCore
 /// Answers requests about containers. To the engine, those of tasks are ordinary ones, and swarm networks have other IDs.
 enum TaskContainers {
     private static let filter = "is-task"
-    private static let label = "com.docker.swarm.task.id"
+    static let label = "com.docker.swarm.task.id"
 
     /// Answers `GET /containers/{id}/json`. The files of secrets and configs are not among a task's mounts, as tools back those up.
     static func inspect(_ target: String, _ engine: Engine, _ ids: NetworkIDs) async throws -> Response {

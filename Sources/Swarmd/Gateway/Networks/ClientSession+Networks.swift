@@ -50,12 +50,7 @@ extension ClientSession {
         }
         let response: Response?
         do {
-            let lookup = NetworkLookup(
-                backend: service.backend, engine: service.engine, prefix: target.version.map { "/v\($0)" } ?? "",
-                isManager: availability == "active/manager")
-            let networks = ContainerNetworks(
-                backend: service.backend, engine: service.engine, lookup: lookup, target: target)
-            response = try await networks.create(body, head: head)
+            response = try await containerNetworks(for: target, availability).create(body, head: head)
         } catch {
             if !(error is APIError) { service.logger.error("API request failed", metadata: ["error": "\(error)"]) }
             response = .error(error)
@@ -68,10 +63,15 @@ extension ClientSession {
     ///
     /// - Returns: True if another request may follow on this connection.
     func serveStart(
-        of name: String, _ head: ByteBuffer, _ request: RequestHead, _ engine: inout HTTPConnection?
+        of name: String, _ head: ByteBuffer, _ request: RequestHead, _ target: RequestTarget, _ engine: inout HTTPConnection?
     ) async throws -> Bool {
+        let availability = await service.backend.availability()
+        guard availability.hasPrefix("active"), request.body.isFinished else {
+            return try await forward(head, request, .engine, &engine)
+        }
         do {
-            if request.body.isFinished, let container = try await service.backend.checkStart(of: PercentEncoding.encode(name)) {
+            try await containerNetworks(for: target, availability).rejoin(name)
+            if let container = try await service.backend.checkStart(of: PercentEncoding.encode(name)) {
                 let response = try await service.engine.forward(head, body: nil, within: .hours(24))
                 await service.backend.started(container)
                 return try await reply(
@@ -81,6 +81,13 @@ extension ClientSession {
             return try await sendError(error, request)
         }
         return try await forward(head, request, .engine, &engine)
+    }
+
+    private func containerNetworks(for target: RequestTarget, _ availability: String) -> ContainerNetworks {
+        let lookup = NetworkLookup(
+            backend: service.backend, engine: service.engine, prefix: target.version.map { "/v\($0)" } ?? "",
+            isManager: availability == "active/manager")
+        return ContainerNetworks(backend: service.backend, engine: service.engine, lookup: lookup, target: target)
     }
 
     /// Forwards a request after its body was read.

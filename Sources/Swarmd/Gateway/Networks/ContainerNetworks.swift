@@ -123,7 +123,20 @@ struct ContainerNetworks: Sendable {
         }
 
         struct Settings: Decodable {
-            struct Endpoint: Decodable {}
+            struct Endpoint: Decodable {
+                struct Requested: Decodable {
+                    var address: String?
+                    enum CodingKeys: String, CodingKey { case address = "IPv4Address" }
+                }
+
+                var requested: Requested?
+                var aliases: [String]?
+                enum CodingKeys: String, CodingKey {
+                    case requested = "IPAMConfig"
+                    case aliases = "Aliases"
+                }
+            }
+
             /// By the network's name.
             var networks: [String: Endpoint?]?
             enum CodingKeys: String, CodingKey { case networks = "Networks" }
@@ -131,12 +144,20 @@ struct ContainerNetworks: Sendable {
 
         struct Config: Decodable {
             var hostname: String?
-            enum CodingKeys: String, CodingKey { case hostname = "Hostname" }
+            var labels: [String: String]?
+            enum CodingKeys: String, CodingKey {
+                case hostname = "Hostname"
+                case labels = "Labels"
+            }
         }
 
         struct Host: Decodable {
             var nameservers: [String]?
-            enum CodingKeys: String, CodingKey { case nameservers = "Dns" }
+            var firstNetwork: String?
+            enum CodingKeys: String, CodingKey {
+                case nameservers = "Dns"
+                case firstNetwork = "NetworkMode"
+            }
         }
 
         var id: String
@@ -155,6 +176,34 @@ struct ContainerNetworks: Sendable {
         }
 
         func isIn(_ network: String) -> Bool { settings?.networks?[network] != nil }
+
+        /// The networks of its next start. The engine puts a container without any back into its first one.
+        var nextNetworks: [String] { settings?.networks.nonEmpty?.keys.sorted() ?? host?.firstNetwork.map { [$0] } ?? [] }
+    }
+
+    /// Reserves the addresses that a container lacks for its next start: it has left its only network, or a network was created anew.
+    func rejoin(_ name: String) async throws {
+        guard let container = try? await inspect(name).container, container.config?.labels?[TaskContainers.label] == nil
+        else { return }
+        let attached = await backend.attachedNetworks(of: container.id)
+        for network in container.nextNetworks
+        where NetworkLookup.isName(network) && !["default", "bridge", "host", "none"].contains(network) {
+            // Asks only the engine, so that containers start without a manager.
+            if let local = try await lookup.local(network), local.swarmID.map(attached.contains) ?? true { continue }
+            let former = container.settings?.networks?[network] ?? nil
+            func connect(at address: String?) async throws {
+                let endpoint = JSONValue.object([
+                    ("IPAMConfig", .object([("IPv4Address", .string(address ?? ""))])),
+                    ("Aliases", .array((former?.aliases ?? []).map(JSONValue.string))),
+                ])
+                let request = JSONValue.object([("Container", .string(container.id)), ("EndpointConfig", endpoint)])
+                _ = try await self.connect(to: network, ByteBuffer(string: request.text))
+            }
+            // The new network may have another subnet.
+            do { try await connect(at: former?.requested?.address) } catch let error as APIError where error.status == 400 {
+                try await connect(at: nil)
+            }
+        }
     }
 
     /// - Returns: Nil if only the engine is responsible.

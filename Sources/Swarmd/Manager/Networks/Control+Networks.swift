@@ -52,7 +52,7 @@ extension Control {
     }
 
     public func removeNetwork(_ name: String) async throws {
-        // A container that was just removed may still be attached until its node reports it.
+        // A container that was just stopped or removed may still count until its node reports it.
         for attempt in 1... {
             do {
                 return try await removeUnused(name)
@@ -128,14 +128,11 @@ extension Control {
         // Tasks of a removed service are shutting down.
         let users = tasks.values.lazy.map(\.value).filter { task in
             task.networks.contains { $0.networkID == network.id } && task.desiredState <= .running
-                && task.status.state <= .running && (task.isAttachment || living.contains(task.serviceID))
+                && task.status.state <= .running
+                && (task.isAttachment ? !task.isStoppedContainer : living.contains(task.serviceID))
         }
         if let user = users.min(by: { $0.id < $1.id }) {
-            // Docker would remove the network, and the container could not start again.
-            let node = state.nodes[user.nodeID ?? ""]?.value.description.hostname ?? ""
-            let isStopped = user.isAttachment && user.status.container?.pid == 0
-            let advice = isStopped ? ": remove or disconnect the stopped container \(user.containerName ?? "") on \(node)" : ""
-            throw NetworkInUse(network, by: "task \(user.id)\(advice)", isByContainer: user.isAttachment)
+            throw NetworkInUse(network, by: "task \(user.id)", isByContainer: user.isAttachment)
         }
     }
 }

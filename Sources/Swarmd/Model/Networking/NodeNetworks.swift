@@ -181,9 +181,7 @@ public struct EndpointAssignment: Codable, Sendable, Equatable {
     ///   - node: The task's node; nil if it is unknown.
     ///   - isNodeReady: True if managers receive the node's heartbeats.
     public init(_ task: TaskRecord, _ attachment: TaskRecord.Attachment, on node: NodeFacts?, isNodeReady: Bool) {
-        // An attachment outlasts its container's runs. Former releases report no process for it.
-        let isStopped = task.isAttachment && task.status.container?.pid == 0
-        let isReady = task.status.state == .running && !isStopped && task.desiredState <= .complete && isNodeReady
+        let isReady = task.status.state == .running && !task.isStoppedContainer && task.desiredState <= .complete && isNodeReady
         // Aliases of other endpoints do not resolve.
         let hostnames = isReady ? node.map(task.hostnames) ?? [] : []
         self.init(

@@ -158,9 +158,10 @@ extension Plan {
 
 /// Replicated services run a fixed number of tasks.
 extension Plan {
-    /// Returns true if the slot's last task has ended and its restart policy allows no other. Only an update starts a new one.
+    /// Returns true if the slot's last task has ended or has to, and its restart policy allows no other. Only an update starts a
+    /// new one.
     func isFinished(_ members: [TaskRecord]) -> Bool {
-        guard let last = members.last, last.status.state.isTerminal else { return false }
+        guard let last = members.last, last.status.state.isTerminal || last.desiredState == .shutdown else { return false }
         return last.desiredState < .remove && !mayRestart(last)
     }
 

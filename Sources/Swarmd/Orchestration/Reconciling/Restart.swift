@@ -54,7 +54,7 @@ extension Plan {
                 let hasSubstitute = members.contains {
                     $0.id != task.id && $0.status.state == .running && isWanted($0) && !needsReplacement($0)
                 }
-                if task.status.state == .running, mayMove, startsFirst, !hasStopped(task), !hasSubstitute {
+                if task.status.state == .running, mayMove, startsFirst, !hasStopped(task), !hasSubstitute, mayRestart(task) {
                     // With `start-first`, the task runs until its replacement does (`stopReplacedTasks`), so draining a node
                     // causes no downtime. During an update, the slot's old task may serve as the replacement.
                     if newer.isEmpty { create(slot, desired: targetState) }
@@ -113,13 +113,9 @@ extension Plan {
     /// Returns true if the task's restart policy allows a replacement.
     func mayRestart(_ task: TaskRecord) -> Bool {
         let policy = task.spec.restartPolicy
-        if task.status.state.isTerminal {
-            switch policy?.condition ?? "any" {
-            case "none": return false
-            case "on-failure": if task.status.state == .complete { return false }
-            default: if isJob, task.status.state == .complete { return false }
-            }
-        }
+        // `none` also holds for a task that has lost its node: it may have done its work.
+        if policy?.condition == "none" { return false }
+        if task.status.state == .complete, isJob || policy?.condition == "on-failure" { return false }
         let most = policy?.maxAttempts ?? 0
         guard most > 0 else { return true }
         let window = Duration.nanoseconds(policy?.window ?? 0)

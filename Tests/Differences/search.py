@@ -17,7 +17,6 @@ from options import Options
 from steps import Step, Typist
 from swarm import Swarm, VirtualSwarm
 
-
 #: A difference, and the number of steps that have led to it.
 Finding = tuple[int, Difference]
 

@@ -19,7 +19,7 @@ struct NodesHabitTests {
         try await cluster.running(1, of: "web")
         let checks = [
             connectsLater, hasOneNetworkID, recreatesWithFixedAddress, sparesLabelledNetworks, runsJobsAgain, sharesAliases,
-            acceptsBuiltInNetworksByID, outlivesNetworks, rejoinsFirstNetwork, usesNodeLocalNetworks, isolatesInIngress,
+            acceptsBuiltInNetworksByID, outlivesNetworks, usesNodeLocalNetworks, isolatesInIngress,
             describesSwarmInMetrics, reportsMissingLogs,
         ]
         for check in checks {
@@ -190,15 +190,6 @@ struct NodesHabitTests {
             try await manager.attempt("docker run --rm --network brief busybox wget -qO- -T 2 http://tool/").succeeded
         }
         try await worker.sh("docker rm -f debug")
-    }
-
-    private func rejoinsFirstNetwork(_ cluster: Cluster) async throws {
-        try await cluster[2].sh(
-            "docker run -d --name back --network shared whoami && docker network disconnect shared back && docker restart back")
-        try await eventually("the container answers in its first network", within: .seconds(30)) {
-            try await cluster[1].attempt("docker run --rm --network shared busybox wget -qO- -T 2 http://back/").succeeded
-        }
-        try await cluster[2].sh("docker rm -f back")
     }
 
     private func usesNodeLocalNetworks(_ cluster: Cluster) async throws {

@@ -153,11 +153,7 @@ struct ContainerNetworks: Sendable {
 
         struct Host: Decodable {
             var nameservers: [String]?
-            var firstNetwork: String?
-            enum CodingKeys: String, CodingKey {
-                case nameservers = "Dns"
-                case firstNetwork = "NetworkMode"
-            }
+            enum CodingKeys: String, CodingKey { case nameservers = "Dns" }
         }
 
         var id: String
@@ -176,21 +172,17 @@ struct ContainerNetworks: Sendable {
         }
 
         func isIn(_ network: String) -> Bool { settings?.networks?[network] != nil }
-
-        /// The networks of its next start. The engine puts a container without any back into its first one.
-        var nextNetworks: [String] { settings?.networks.nonEmpty?.keys.sorted() ?? host?.firstNetwork.map { [$0] } ?? [] }
     }
 
-    /// Reserves the addresses that a container lacks for its next start: it has left its only network, or a network was created anew.
+    /// Reserves the addresses that a container lacks for its next start, because networks were removed and created again.
     func rejoin(_ name: String) async throws {
         guard let container = try? await inspect(name).container, container.config?.labels?[TaskContainers.label] == nil
         else { return }
         let attached = await backend.attachedNetworks(of: container.id)
-        for network in container.nextNetworks
+        for (network, former) in container.settings?.networks ?? [:]
         where NetworkLookup.isName(network) && !["default", "bridge", "host", "none"].contains(network) {
             // Asks only the engine, so that containers start without a manager.
             if let local = try await lookup.local(network), local.swarmID.map(attached.contains) ?? true { continue }
-            let former = container.settings?.networks?[network] ?? nil
             func connect(at address: String?) async throws {
                 let endpoint = JSONValue.object([
                     ("IPAMConfig", .object([("IPv4Address", .string(address ?? ""))])),

@@ -144,7 +144,7 @@ extension ClusterNode {
         }
         // The join is complete when the leader knows the node.
         while case .active(let node) = state, !node.isConnected, !Task.isCancelled {
-            try await Task.sleep(for: .milliseconds(10))
+            try await Task.sleep(for: Timeouts.ofThisHost.poll)
         }
     }
 

@@ -197,9 +197,6 @@ public actor ClusterNode {
 
     // MARK: Reports to the leader
 
-    /// The interval of Swarm mode's agent. Each description makes the engine start programs.
-    private static let descriptionInterval: Duration = .seconds(20)
-
     /// Reports changes of the engine's description, and its failure.
     private func followEngine() async {
         var health = EngineHealth()
@@ -214,7 +211,7 @@ public actor ClusterNode {
                 report()
             }
             if responds, description.engine == nil || nextDescription <= .now {
-                nextDescription = .now + Self.descriptionInterval
+                nextDescription = .now + Timeouts.ofThisHost.engineDescription
                 let new = await describe()
                 if new != description {
                     description = new
@@ -224,7 +221,7 @@ public actor ClusterNode {
                 // It may return with another version or other labels.
                 nextDescription = .now
             }
-            try? await Task.sleep(for: EngineHealth.interval)
+            try? await Task.sleep(for: responds ? Timeouts.ofThisHost.engineCheck : EngineHealth.interval)
         }
     }
 

@@ -4,7 +4,7 @@ import SwarmSupport
 ///
 /// An engine that restarts does not respond for some seconds either. The node must not lose its tasks for that.
 struct EngineHealth {
-    /// The time between two checks.
+    /// The time between two checks while the engine does not respond.
     static let interval: Duration = .seconds(1)
     /// After a host was suspended, one check may take very long although the engine works.
     private static let minimumFailures = 3

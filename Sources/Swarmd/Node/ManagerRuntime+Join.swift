@@ -44,7 +44,7 @@ extension ManagerRuntime {
             within: Timeouts.ofThisHost.request * 3, in: environment)
         do {
             // The member gets its vote once it has caught up.
-            try await retrying(for: Timeouts.ofThisHost.request * 3, every: .milliseconds(100)) {
+            try await retrying(for: Timeouts.ofThisHost.request * 3, every: Timeouts.ofThisHost.heartbeat) {
                 _ = try await client.callAny(except: advertise) {
                     try await WireMembership.Client(wrapping: $0).confirm(WireConfirmRequest(), options: .within(.seconds(10)))
                 }

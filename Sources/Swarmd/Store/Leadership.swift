@@ -74,7 +74,7 @@ public struct Leadership: Sendable {
     ///   safe, because the store refuses the writes of a deposed leader.
     public init(
         members: EtcdMembers, store: any Store, nodeID: String, address: String,
-        interval: Duration = Timeouts.ofThisHost.heartbeat * 2,
+        interval: Duration = Timeouts.ofThisHost.leaderCheck,
         statusTimeout: Duration = Timeouts.ofThisHost.session, logger: Logger
     ) {
         self.members = members
@@ -105,7 +105,7 @@ public struct Leadership: Sendable {
                     continuation.yield(state)
                     last = state
                 }
-                try? await Task.sleep(for: state.isSettled ? interval : min(interval, .milliseconds(200)))
+                try? await Task.sleep(for: state.isSettled ? interval : min(interval, .milliseconds(400)))
             }
             continuation.finish()
         }

@@ -21,19 +21,29 @@ public struct Timeouts: Sendable {
     public var engine: Duration
     /// Time for which requests wait while the store has no leader.
     public var leaderWait: Duration
+    /// Pause between two attempts while something starts on this host. The attempts take the processor from it.
+    public var poll: Duration
+    /// Interval between checks of who leads, and of the nodes' deadlines.
+    public var leaderCheck: Duration
+    /// Interval between checks that the engine responds.
+    public var engineCheck: Duration
+    /// Interval between descriptions of the engine. Each makes it start programs.
+    public var engineDescription: Duration
 
     /// For physical and virtualized processors.
     public static let standard = Timeouts(
         heartbeat: .milliseconds(100), election: .seconds(1), request: .seconds(20), session: .milliseconds(4500),
         connection: .seconds(3), reconnection: .milliseconds(3500), leaderDiscovery: .seconds(5), drain: .seconds(1),
-        engine: .seconds(12), leaderWait: .seconds(5))
+        engine: .seconds(12), leaderWait: .seconds(5), poll: .milliseconds(10), leaderCheck: .milliseconds(200),
+        engineCheck: .seconds(1), engineDescription: .seconds(20))
 
     /// For emulated processors, which may pause for seconds under load. The only manager of a swarm waits for an election after
     /// each restart, so that its timeout is the shortest that etcd permits for this heartbeat.
     public static let emulated = Timeouts(
         heartbeat: .milliseconds(500), election: .milliseconds(2500), request: .seconds(60), session: .seconds(15),
         connection: .seconds(10), reconnection: .seconds(10), leaderDiscovery: .seconds(20), drain: .seconds(5),
-        engine: .seconds(60), leaderWait: .seconds(25))
+        engine: .seconds(60), leaderWait: .seconds(25), poll: .milliseconds(200), leaderCheck: .seconds(2),
+        engineCheck: .seconds(5), engineDescription: .seconds(60))
 
     public static let ofThisHost = HostProcessor.isEmulated ? emulated : standard
 }

@@ -8,7 +8,7 @@ import SwarmSupport
 /// suspended; all deadlines then move by the delay, so that nodes are not blamed for it.
 struct NodeMonitor: Sendable {
     /// Interval between calls of `check`.
-    static let checkInterval: Duration = .milliseconds(250)
+    static let checkInterval = max(Timeouts.ofThisHost.leaderCheck, .milliseconds(250))
 
     private struct Presence {
         /// Nil while the node is disconnected.

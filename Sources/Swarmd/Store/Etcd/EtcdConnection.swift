@@ -17,11 +17,13 @@ public final class EtcdConnection: Sendable {
     private let connections: Task<Void, Never>
     private let leaderOutage = Mutex(LeaderOutage())
 
+    /// Short, because etcd runs on the same machine.
+    static let retryDelay = max(Timeouts.ofThisHost.poll, .milliseconds(50))
+
     /// Connects in the background. `socket` may have at most 107 bytes. Requests wait until the connection is established.
     public init(socket: String, group: any EventLoopGroup) throws {
-        // etcd runs on the same machine, so frequent reconnection attempts are cheap.
         let configuration = Transport.Config.defaults {
-            $0.backoff = .init(initial: .milliseconds(10), max: .milliseconds(50), multiplier: 1.6, jitter: 0.1)
+            $0.backoff = .init(initial: Timeouts.ofThisHost.poll, max: Self.retryDelay, multiplier: 1.6, jitter: 0.1)
             $0.connection.maxIdleTime = nil
             $0.channelDebuggingCallbacks.onCreateTCPConnection = { channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -102,7 +104,7 @@ public final class EtcdConnection: Sendable {
                 }
                 deadline = min(deadline, end)
                 guard now < deadline else { throw error }
-                try await Task.sleep(for: .milliseconds(50))
+                try await Task.sleep(for: Self.retryDelay)
             }
         }
     }

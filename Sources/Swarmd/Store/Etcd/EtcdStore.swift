@@ -263,7 +263,7 @@ extension EtcdStore {
                     return continuation.finish()
                 }
                 do {
-                    try await Task.sleep(for: .milliseconds(50))
+                    try await Task.sleep(for: EtcdConnection.retryDelay)
                 } catch {
                     return continuation.finish()
                 }

@@ -117,6 +117,8 @@ public struct EtcdConfiguration: Sendable {
             "--initial-cluster-token=\(clusterToken)",
             "--heartbeat-interval=\(Int(timeouts.heartbeat / .milliseconds(1)))",
             "--election-timeout=\(Int(timeouts.election / .milliseconds(1)))",
+            // etcd wakes up for each batch, also without changes. They are safe in its log meanwhile.
+            "--backend-batch-interval=\(Int(timeouts.heartbeat / .milliseconds(1)))ms",
             "--pre-vote",
             // The strict check refuses a second member within 5 s of the first. swarmd checks the quorum itself before it removes
             // a member, and new members have no vote until they have caught up.
@@ -151,6 +153,7 @@ public struct EtcdConfiguration: Sendable {
     }
 
     /// Lowers the garbage collector's target from 100 % to 25 %: etcd allocates much but retains little. A memory limit
-    /// (`GOMEMLIMIT`) would save more, but costs half the processor once the live data exceeds it.
-    static let environment = ["PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "GOGC": "25"]
+    /// (`GOMEMLIMIT`) would save more, but costs half the processor once the live data exceeds it. Emulated processors are scarcer than
+    /// memory.
+    static let environment = ["PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "GOGC": HostProcessor.isEmulated ? "100" : "25"]
 }

@@ -115,7 +115,7 @@ public actor EtcdProcess {
                 if case .stopped = state { throw StoreError.closed }
                 if log.reportsRemoval { throw Removed() }
                 guard ContinuousClock.now < end else { throw StartError(reason: log.lastError ?? "\(error)") }
-                try await Task.sleep(for: .milliseconds(10))
+                try await Task.sleep(for: configuration.timeouts.poll)
             }
         }
     }
@@ -169,7 +169,7 @@ public actor EtcdProcess {
         while !wasReady, case .running(let child, _) = state {
             let files = (try? FileManager.default.contentsOfDirectory(atPath: snapshots)) ?? []
             guard let child, files.contains(where: { $0.hasSuffix(".snap") }) else {
-                try await Task.sleep(for: .milliseconds(20))
+                try await Task.sleep(for: configuration.timeouts.poll * 2)
                 continue
             }
             // Long enough for a registration that was not lost.
@@ -187,9 +187,9 @@ public actor EtcdProcess {
             do {
                 try await election.begin()
                 // etcd ignores the message until it has applied its initial configuration.
-                try await Task.sleep(for: .milliseconds(50))
+                try await Task.sleep(for: max(configuration.timeouts.poll, .milliseconds(50)))
             } catch {
-                try await Task.sleep(for: .milliseconds(10))
+                try await Task.sleep(for: configuration.timeouts.poll)
             }
         }
     }

@@ -77,13 +77,13 @@ public struct LabCheckpoints: Sendable {
             let names = faults.map(\.fault.description).joined(separator: "; ")
             lab.events(.note("The checkpoint includes the faults in force, which continue after a rewind: \(names)"))
         }
-        async let answers = SwarmView.ask(running, of: lab.fleet) { try await $0.availability() ?? "" }
+        let answers = await SwarmView.ask(running, of: lab.fleet) { try await $0.availability() ?? "" }
         var checkpoint = Checkpoint(
             name: name, machines: machines.map { .init($0.name, id: $0.id) }, progress: progress,
             // During a fault, the swarm need not become healthy.
-            swarm: faults.isEmpty ? try await SwarmHealth.capture(lab) : nil)
+            swarm: faults.isEmpty ? try await SwarmHealth.capture(lab, states: answers) : nil)
         checkpoint.faults = faults
-        checkpoint.unresponsive = await Set(running).subtracting(answers.keys).sorted()
+        checkpoint.unresponsive = Set(running).subtracting(answers.keys).sorted()
         try updateState { $0.checkpoints.append(checkpoint) }
         for machine in machines { lab.events(.machine(machine.name, "saving checkpoint \"\(name)\"")) }
         do {

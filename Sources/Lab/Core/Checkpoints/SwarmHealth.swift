@@ -32,6 +32,18 @@ public struct SwarmHealth: Codable, Sendable, Equatable {
             })
     }
 
+    /// Records the swarm with a single request if its ready nodes have the names of the active machines.
+    ///
+    /// - Parameter states: the machines' answers to ``SwarmClient/availability()``.
+    static func capture(_ lab: Workspace, states: [String: String]) async throws -> SwarmHealth? {
+        let manager = states.filter { $0.value == "active/manager" }.keys.sorted().prefix(1)
+        let ready = await SwarmView.ask(Array(manager), of: lab.fleet) { try await $0.nodes() }.values.first?.filter(\.isReady)
+        guard let ready, ready.map(\.hostname).sorted() == states.filter({ $0.value.hasPrefix("active") }).keys.sorted() else {
+            return try await capture(lab)
+        }
+        return SwarmHealth(members: ready.map { Member(nodeID: $0.id, machine: $0.hostname, isManager: $0.isReachableManager) })
+    }
+
     /// True if the machine that reports `info` is in the swarm with its former role.
     func includes(_ info: SwarmInfo) -> Bool {
         info.localNodeState == "active"

@@ -51,7 +51,8 @@ struct SwarmFormation: Sendable {
         var changes: [String] = []
         var members = try await inspectMembersWithManager()
         let leader = try await findOrStartManager(&members, &changes)
-        let swarm = try await leader.control.info().cluster?.id
+        let swarm: String? =
+            if let cluster = leader.info.cluster { cluster.id } else { try await leader.control.info().cluster?.id }
         try await leaveOtherSwarms(&members, swarm, leader, &changes)
         let nodes = try await leader.control.nodes()
         // The leader is known to respond.

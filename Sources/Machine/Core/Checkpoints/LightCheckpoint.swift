@@ -22,9 +22,9 @@ struct LightCheckpoint: Sendable {
         let folders = try await folders()
         // The machines keep their files until the copies are complete.
         let states = try await run("prepare", folders, doing: "reading checkpoint \"\(name)\"").split(separator: "\n")
-        try await forEach(machines) { if try await $0.state() != .stopped { try await $0.kill { _ in } } }
+        try await mapConcurrently(machines) { if try await $0.state() != .stopped { try await $0.kill { _ in } } }
         try await run("restore", folders, doing: "restoring checkpoint \"\(name)\"")
-        try await forEach(zip(machines, states).filter { $0.1 == "on" }.map(\.0)) { machine in
+        try await mapConcurrently(zip(machines, states).filter { $0.1 == "on" }.map(\.0)) { machine in
             log("Rewinding \"\(machine.name)\"...")
             if unresponsive.contains(machine.name) {
                 try await machine.driver.start { _ in }
@@ -46,12 +46,5 @@ struct LightCheckpoint: Sendable {
         let script = ShellScript(PackageResources.light_checkpoint_sh).text
         return try await HostShell(host: host).run(
             #"exec unshare --mount sh -c "$@""#, [script, "sh", verb, name] + arguments, doing: what)
-    }
-
-    private func forEach(_ machines: [Machine], _ body: @escaping @Sendable (Machine) async throws -> Void) async throws {
-        try await withThrowingTaskGroup { group in
-            for machine in machines { group.addTask { try await body(machine) } }
-            try await group.waitForAll()
-        }
     }
 }

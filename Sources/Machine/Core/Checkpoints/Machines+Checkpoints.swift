@@ -145,9 +145,7 @@ extension Machines {
     }
 
     private func prepareRefresh(_ drivers: [LibvirtDriver]) async {
-        await withTaskGroup { group in
-            for driver in drivers { group.addTask { await driver.prepareRefresh() } }
-        }
+        _ = try? await mapConcurrently(drivers) { await $0.prepareRefresh() }
     }
 
     /// Pauses all machines, or none.
@@ -167,14 +165,9 @@ extension Machines {
         _ drivers: [LibvirtDriver], proceed: @escaping @Sendable (LibvirtDriver) async throws -> Void = { _ in }
     ) async throws {
         try await each(drivers) { try $0.resume($1) }
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            for driver in drivers {
-                group.addTask {
-                    try await driver.refreshGuest()
-                    try await proceed(driver)
-                }
-            }
-            try await group.waitForAll()
+        try await mapConcurrently(drivers) { driver in
+            try await driver.refreshGuest()
+            try await proceed(driver)
         }
     }
 
@@ -190,9 +183,6 @@ extension Machines {
     private func each(
         _ drivers: [LibvirtDriver], _ body: @escaping @Sendable (LibvirtDriver, Connection) throws -> Void
     ) async throws {
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            for driver in drivers { group.addTask { try await driver.host.perform { try body(driver, $0) } } }
-            try await group.waitForAll()
-        }
+        try await mapConcurrently(drivers) { driver in try await driver.host.perform { try body(driver, $0) } }
     }
 }

@@ -41,16 +41,15 @@ extension GuestRefresh {
 
     /// Reads a line from its standard input, or from a pipe that it creates and then waits for in the background.
     ///
-    /// The kernel uses the seed at once (random(4), `RNDRESEEDCRNG`).
+    /// The kernel uses the seed at once (random(4), `RNDRESEEDCRNG`). The module POSIX would take ten times as long to load as Perl.
     private static let script = """
-        use POSIX ();
         my ($device, $pipe) = @ARGV;
-        my $clock_settime = (POSIX::uname())[4] eq 'aarch64' ? 112 : 227;
+        my ($clock_settime, $mknodat) = -e '/lib/ld-linux-aarch64.so.1' ? (112, 33) : (227, 259);
         my $in = \\*STDIN;
         if ($pipe) {
             if (open my $former, '+<', $pipe) { syswrite $former, "\\n" }  # ends a program that still waits there
             unlink $pipe;
-            POSIX::mkfifo($pipe, 0600) or die "$pipe: $!\\n";
+            syscall($mknodat, -100, $pipe, 010600, 0) == 0 or die "$pipe: $!\\n";
             open my $waiting, '+<', $pipe or die "$pipe: $!\\n";
             defined(my $child = fork) or die "fork: $!\\n";
             exit if $child;

@@ -19,7 +19,7 @@ struct NodesHabitTests {
         try await cluster.running(1, of: "web")
         let checks = [
             connectsLater, hasOneNetworkID, recreatesWithFixedAddress, sparesLabelledNetworks, runsJobsAgain, sharesAliases,
-            acceptsBuiltInNetworksByID, outlivesNetworks, usesNodeLocalNetworks, isolatesInIngress,
+            acceptsBuiltInNetworksByID, outlivesNetworks, usesNodeLocalNetworks, isolatesInIngress, findsHostnames,
             describesSwarmInMetrics, reportsMissingLogs,
         ]
         for check in checks {
@@ -51,6 +51,41 @@ struct NodesHabitTests {
                     .succeeded)
         }
         try await cluster[1].sh("docker service rm open curious")
+    }
+
+    /// The engine asks a container's networks in the order of their names, so ingress precedes `shared`.
+    private func findsHostnames(_ cluster: Cluster) async throws {
+        let manager = cluster[1]
+        let create = "docker service create -d --constraint node.role==manager --network shared"
+        try await manager.sh("\(create) --name keeper --hostname zoo -p 9303:80 whoami")
+        try await manager.sh("\(create) --name asker -p 9304:80 \(Self.sleeper)")
+        try await cluster.running(1, of: "keeper")
+        try await cluster.running(1, of: "asker")
+        let asker = try await manager.sh("docker ps -q -f name=asker")
+        try await eventually("a hostname stands for the address in the shared network", within: .seconds(15)) {
+            try await manager.attempt("docker exec \(asker) nslookup -type=a zoo.").text.contains("Address: 10.0.90.")
+        }
+        try await manager.sh("docker exec \(asker) wget -qO- -T 5 http://zoo/")
+
+        // A neighbour does not reach the loopback interface of such a task.
+        let inside = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $(docker ps -q -f name=keeper))"
+        let neighbour = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' \(asker))"
+        let address = try await manager.sh("docker exec \(asker) nslookup -type=a zoo. | sed -n 's/^Address: 10/10/p'")
+        try await manager.sh("\(inside) curl -sS http://127.0.0.5/")
+        try await manager.sh(
+            """
+            \(neighbour) sh -ec 'echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet; ip route add 127.0.0.5 via \(address) table local'
+            """)
+        #expect(try await !manager.attempt("\(neighbour) curl -sS -m 2 http://127.0.0.5/").succeeded)
+
+        try await manager.sh("docker network create side && docker run -d --name aside --network side whoami")
+        try await manager.sh("docker network connect side \(asker) && docker exec \(asker) wget -qO- -T 5 http://aside/")
+
+        // The namespace of this task is the node's.
+        try await manager.sh("\(create) --name bare --network host -p 9305:80 \(Self.sleeper)")
+        try await cluster.running(1, of: "bare")
+        #expect(try await manager.sh("cat /proc/sys/net/ipv4/conf/all/route_localnet") == "0")
+        try await manager.sh("docker rm -f aside && docker service rm keeper asker bare")
     }
 
     private func describesSwarmInMetrics(_ cluster: Cluster) async throws {
@@ -105,8 +140,10 @@ struct NodesHabitTests {
             #expect(try await host.ask("GET", "/containers/json").text.contains(#""NetworkID":"\#(id)""#))
             #expect(try await host.sh("docker ps -f name=box -f network=\(id.prefix(12)) --format '{{.Names}}'") == "box")
             let events = try await host.sh(
-                "docker events --since 1 --until 0s -f network=\(id) -f event=connect --format '{{.Actor.ID}} {{.Actor.Attributes.type}}'"
-            )
+                """
+                docker events --since 1 --until $(date +%s.%N) -f network=\(id) -f event=connect \
+                    --format '{{.Actor.ID}} {{.Actor.Attributes.type}}'
+                """)
             #expect(Set(events.split(separator: "\n")) == ["\(id) overlay"])
             try await host.sh("docker rm -f box")
         }

@@ -61,6 +61,8 @@ extension ClusterNode {
 
     public func started(_ container: String) async { await state.node?.agent.worker.follow(container) }
 
+    public func willConnect(_ container: String) async { await state.node?.agent.worker.restoreEngineNames(in: container) }
+
     /// Releases the addresses of all standalone containers on this node, which leaves the swarm.
     func releaseAllAddresses() async {
         guard let worker = state.node?.agent.worker, await worker.hasAttachments else { return }

@@ -129,6 +129,14 @@ extension Worker {
         }
     }
 
+    /// Returns a task's container to the engine's resolver, which alone knows the names in networks that the user connects it to.
+    public func restoreEngineNames(in container: String) async {
+        guard let found = try? await engine.inspect(PercentEncoding.encode(container)),
+            let taskID = found.config.labels?[TaskLabels.taskID]
+        else { return }
+        await entries[taskID]?.runner.redirectNames(of: found, isEnding: true)
+    }
+
     /// Makes sure that other nodes can reach a running container. See `ContainerAddresses`.
     private func correctAddresses(of found: ContainerInspection) {
         let own = Set(attachments(of: found.id).compactMap(\.address))

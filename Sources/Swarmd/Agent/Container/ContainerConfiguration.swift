@@ -212,7 +212,7 @@ extension Collection {
 extension ContainerConfiguration {
     /// Connects the container to one of the engine's own networks, to swarm networks, or to the engine's default network.
     mutating func attachNetworks(of task: TaskRecord, endpoints: [ContainerEndpoint]) {
-        if let own = task.spec.networks?.compactMap(\.target).first(where: TaskSpec.predefinedNetworks.contains) {
+        if let own = task.spec.predefinedNetwork {
             host.networkMode = own
             return
         }

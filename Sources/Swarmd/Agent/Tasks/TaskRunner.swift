@@ -255,7 +255,8 @@ extension TaskRunner {
             hasRequestedStart = true
             try await context.engine.start(container)
             guard let found = try await context.engine.inspect(container) else { return isGone = true }
-            return update(from: found)
+            update(from: found)
+            return await redirectNames(of: found)
         }
         switch health {
         case .healthy:
@@ -263,6 +264,22 @@ extension TaskRunner {
             try await refresh()
         case .unhealthy: try await stopUnhealthy()
         default: await waitForChange()
+        }
+    }
+
+    /// Keeps the engine from answering with addresses in the ingress network. See `NameRedirection`.
+    func redirectNames(of found: ContainerInspection, isEnding: Bool = false) async {
+        guard found.state.pid > 0, task.networks.count > 1, let namespace = found.networkSettings?.namespace.nonEmpty else {
+            return
+        }
+        do {
+            guard let endpoints = try await context.networks.endpoints(of: task),
+                let redirection = NameRedirection(namespace: namespace, task: task, endpoints: endpoints)
+            else { return }
+            try await context.networks.redirectNames(isEnding ? redirection.ended : redirection)
+        } catch {
+            context.logger.info(
+                "a task may get wrong addresses for names", metadata: ["task": "\(task.id)", "error": "\(error)"])
         }
     }
 

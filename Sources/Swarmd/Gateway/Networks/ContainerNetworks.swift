@@ -201,6 +201,7 @@ struct ContainerNetworks: Sendable {
     /// - Returns: Nil if only the engine is responsible.
     func connect(to network: String, _ body: ByteBuffer) async throws -> Response? {
         guard let container = Self.container(in: body) else { return nil }
+        await backend.willConnect(container)
         let owner = try await owner(of: network)
         guard owner != .engine else { return nil }
         let found = try await inspect(container)

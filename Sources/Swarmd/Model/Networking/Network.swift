@@ -125,6 +125,9 @@ extension TaskSpec {
     /// Networks that exist on every engine. Specs refer to them by name instead of ID.
     public static let predefinedNetworks: Set<String> = ["host", "none", "bridge"]
 
+    /// The first predefined network in the spec. A container that is in it has no other network.
+    public var predefinedNetwork: String? { networks?.compactMap(\.target).first(where: Self.predefinedNetworks.contains) }
+
     /// The IDs of the swarm networks in the spec, in order.
     public var networkIDs: [String] { (networks ?? []).compactMap(\.target).filter { !Self.predefinedNetworks.contains($0) } }
 }

@@ -1,12 +1,19 @@
 import IPAddresses
 import NFTables
+import SwarmModel
 
-/// Directs the DNS queries of a running container that was created with other DNS servers than the one it needs now.
+/// Directs the DNS queries of a running container to the server that it needs.
 ///
 /// The engine cannot change a container's servers. Its resolver asks them from the container's network namespace, so a rule there
 /// changes the destination. Since version 28, it asks the node's servers from the node's namespace. So a container that needs no names of
 /// the engine bypasses that resolver.
 public struct NameRedirection: Sendable, Equatable {
+    private static let engineResolver: FilterText = "127.0.0.11"
+    /// Keeps neighbours from the loopback interface, which `route_localnet` would open to them (as in CVE-2020-8558).
+    private static let loopbackGuard = Chain(
+        "loopback", hook: "filter hook prerouting priority raw",
+        rules: [#"iifname != "lo" ip daddr 127.0.0.0/8 drop"#, #"iifname != "lo" ip saddr 127.0.0.0/8 drop"#])
+
     /// The file of the container's network namespace.
     private let namespace: String
     private var bypassesEngine = false
@@ -29,8 +36,32 @@ public struct NameRedirection: Sendable, Equatable {
         let hasLostServer = left.map(configured.contains) == true
         bypassesEngine = resolver != nil && configured.isEmpty && !needsEngine
         let servers: [FilterText] =
-            bypassesEngine ? ["127.0.0.11"] : (configured.isEmpty ? upstreams : configured).map { "\($0)" }
+            bypassesEngine ? [Self.engineResolver] : (configured.isEmpty ? upstreams : configured).map { "\($0)" }
         guard let target = resolver ?? (hasLostServer ? upstreams.first : nil), !servers.isEmpty else { return }
+        redirect(servers, to: target)
+    }
+
+    /// Bypasses the engine for a task that is in the ingress network and in other overlay networks. Returns nil for other tasks.
+    ///
+    /// To the engine, ingress is a network like any other. It would answer for the names of this node's tasks with their addresses there,
+    /// at which tasks do not reach each other.
+    init?(namespace: String, task: TaskRecord, endpoints: [ContainerEndpoint]) {
+        guard let resolver = endpoints.lazy.compactMap(\.resolver).first, endpoints.contains(where: { $0.resolver == nil }),
+            !task.hasLocalNetworks, task.spec.predefinedNetwork == nil
+        else { return nil }
+        self.namespace = namespace
+        bypassesEngine = true
+        redirect([Self.engineResolver], to: resolver)
+    }
+
+    /// What remains once queries go to the engine again.
+    var ended: Self {
+        var ended = self
+        ended.table.chains = [Self.loopbackGuard]
+        return ended
+    }
+
+    private mutating func redirect(_ servers: [FilterText], to target: IPv4Address) {
         let query: FilterText = "meta l4proto { tcp, udp } th dport 53"
         table.chains = [
             Chain(
@@ -38,6 +69,7 @@ public struct NameRedirection: Sendable, Equatable {
                 rules: ["ip daddr { \(servers.joined(separator: ", ")) } \(query) dnat to \(target)"]),
             // The resolver knows the container by its address in the same network.
             Chain("source", hook: "nat hook postrouting priority 99", rules: ["ip daddr \(target) \(query) masquerade"]),
+            Self.loopbackGuard,
         ]
     }
 

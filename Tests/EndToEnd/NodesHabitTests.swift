@@ -76,6 +76,8 @@ struct NodesHabitTests {
             """
             \(neighbour) sh -ec 'echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet; ip route add 127.0.0.5 via \(address) table local'
             """)
+        // With swarmd, the neighbour's own guard would drop the answer.
+        _ = try await manager.attempt("\(neighbour) nft flush chain ip swarmd loopback")
         #expect(try await !manager.attempt("\(neighbour) curl -sS -m 2 http://127.0.0.5/").succeeded)
 
         try await manager.sh("docker network create side && docker run -d --name aside --network side whoami")

@@ -21,6 +21,8 @@ ANONYMOUS = [
     (re.compile(r"\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b"), "<hex>"),
     (re.compile(r"\b[0-9a-z]{25}\b"), "<id>"),
     (re.compile(r"\bnode-\d\b"), "<machine>"),
+    # The error names the user with the lowest ID.
+    (re.compile(r"(?<=in use by service )<\w+>"), "<service>"),
     # Each engine goes round its pools for local networks.
     (re.compile(r"\b(?:172|192\.168)(?:\.\d+){2,3}(?:/\d+)?"), "<address>"),
     # Steps choose addresses that end in 50 or 60, and the swarm all others.
@@ -189,7 +191,7 @@ class Observation:
             inside = Inside(self._swarm.root(role) / "proc" / str(container["State"]["Pid"]))
             networks = container["NetworkSettings"]["Networks"]
             try:
-                self._add_files(name, inside, has_local_network=any(self._driver(network) in LOCAL_DRIVERS for network in networks))
+                self._add_files(name, inside, set(networks))
                 if "host" in networks:
                     continue
                 for destination, mtu in inside.routes():
@@ -204,13 +206,14 @@ class Observation:
             except OSError as error:
                 raise UnavailableError(f"container {name}: {error}") from error
 
-    def _add_files(self, name: str, inside: Inside, *, has_local_network: bool) -> None:
+    def _add_files(self, name: str, inside: Inside, networks: set[str]) -> None:
+        is_known_in_ingress = networks == {"ingress"} or ("ingress" in networks and bool(LOCAL_DRIVERS & set(map(self._driver, networks))))
         self._add(f"inside {name} environment", inside.environment())
         for mount in inside.mounts():
             path, mode = mount.split()
             self._add(f"inside {name} mount {path}", mode)
             if path.startswith(("/run/secrets/", "/k", "/etc/k", "/etc/resolv", "/etc/hosts")):
-                place = " in a node-local network" if has_local_network and path == "/etc/hosts" else ""
+                place = " known in ingress" if is_known_in_ingress and path == "/etc/hosts" else ""
                 self._add(f"inside {name}{place} file {path}", inside.file(path))
 
     def _driver(self, name: str) -> str:

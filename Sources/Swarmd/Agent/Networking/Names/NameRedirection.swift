@@ -54,7 +54,7 @@ public struct NameRedirection: Sendable, Equatable {
         redirect([Self.engineResolver], to: resolver)
     }
 
-    /// What remains once queries go to the engine again.
+    /// The rules that remain once queries go to the engine again.
     var ended: Self {
         var ended = self
         ended.table.chains = [Self.loopbackGuard]

@@ -67,19 +67,11 @@ struct NodesHabitTests {
         }
         try await manager.sh("docker exec \(asker) wget -qO- -T 5 http://zoo/")
 
-        // A neighbour does not reach the loopback interface of such a task.
-        let inside = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $(docker ps -q -f name=keeper))"
-        let neighbour = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' \(asker))"
         let address = try await manager.sh("docker exec \(asker) nslookup -type=a zoo. | sed -n 's/^Address: 10/10/p'")
-        try await manager.sh("\(inside) curl -sS http://127.0.0.5/")
-        try await manager.sh(
-            """
-            \(neighbour) sh -ec 'echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet; ip route add 127.0.0.5 via \(address) table local'
-            """)
-        // With swarmd, the neighbour's own guard would drop the answer.
-        _ = try await manager.attempt("\(neighbour) nft flush chain ip swarmd loopback")
-        #expect(try await !manager.attempt("\(neighbour) curl -sS -m 2 http://127.0.0.5/").succeeded)
+        #expect(try await !reachesLoopback(of: "keeper", at: address, from: "asker", on: manager))
 
+        #expect(try await !manager.attempt("docker network connect missing \(asker)").succeeded)
+        #expect(try await manager.sh("docker exec \(asker) nslookup -type=a zoo.").contains("Address: \(address)"))
         try await manager.sh("docker network create side && docker run -d --name aside --network side whoami")
         try await manager.sh("docker network connect side \(asker) && docker exec \(asker) wget -qO- -T 5 http://aside/")
 
@@ -88,6 +80,20 @@ struct NodesHabitTests {
         try await cluster.running(1, of: "bare")
         #expect(try await manager.sh("cat /proc/sys/net/ipv4/conf/all/route_localnet") == "0")
         try await manager.sh("docker rm -f aside && docker service rm keeper asker bare")
+    }
+
+    /// Returns true if a neighbour that forges its routes reaches a container's web server on the loopback interface.
+    private func reachesLoopback(of name: String, at address: String, from neighbour: String, on host: Host) async throws -> Bool
+    {
+        func inside(_ name: String) -> String {
+            "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $(docker ps -q -f name=\(name)))"
+        }
+        try await host.sh("\(inside(name)) curl -sS http://127.0.0.5/")
+        try await host.sh("\(inside(neighbour)) sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet'")
+        try await host.sh("\(inside(neighbour)) ip route add 127.0.0.5 via \(address) table local")
+        // With swarmd, the neighbour's own guard would drop the answer.
+        _ = try await host.attempt("\(inside(neighbour)) nft flush chain ip swarmd loopback")
+        return try await host.attempt("\(inside(neighbour)) curl -sS -m 2 http://127.0.0.5/").succeeded
     }
 
     private func describesSwarmInMetrics(_ cluster: Cluster) async throws {
@@ -131,7 +137,13 @@ struct NodesHabitTests {
                 try await worker.attempt("docker exec proxy wget -qO- -T 3 http://tasks.web/").succeeded
             }
         }
-        try await worker.sh("docker rm -f proxy")
+
+        // A container that has left the network is still closed to its neighbours in the network `bridge`.
+        try await worker.sh("docker run -d --name former whoami")
+        try await worker.sh("docker network connect shared former && docker network disconnect shared former")
+        let address = try await worker.sh("docker inspect -f '{{.NetworkSettings.Networks.bridge.IPAddress}}' former")
+        #expect(try await !reachesLoopback(of: "former", at: address, from: "proxy", on: worker))
+        try await worker.sh("docker rm -f proxy former")
     }
 
     private func hasOneNetworkID(_ cluster: Cluster) async throws {

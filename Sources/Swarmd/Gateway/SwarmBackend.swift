@@ -61,10 +61,8 @@ public protocol SwarmBackend: Sendable {
     func checkStart(of container: String) async throws -> String?
     /// Completes the networks of a container that has started.
     func started(_ container: String) async
-    /// Prepares a container for `docker network connect`.
-    ///
-    /// - Parameter container: its name or ID.
-    func willConnect(_ container: String) async
+    /// Completes `docker network connect` for the container of a task.
+    func connected(taskContainer id: String) async
 
     /// The swarm's events from now on. The stream stays silent while this node is not a manager.
     func events() async -> AsyncStream<SwarmEvent>

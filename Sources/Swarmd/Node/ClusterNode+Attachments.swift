@@ -61,7 +61,7 @@ extension ClusterNode {
 
     public func started(_ container: String) async { await state.node?.agent.worker.follow(container) }
 
-    public func willConnect(_ container: String) async { await state.node?.agent.worker.restoreEngineNames(in: container) }
+    public func connected(taskContainer id: String) async { await state.node?.agent.worker.restoreEngineNames(in: id) }
 
     /// Releases the addresses of all standalone containers on this node, which leaves the swarm.
     func releaseAllAddresses() async {

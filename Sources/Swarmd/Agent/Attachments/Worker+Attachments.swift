@@ -123,7 +123,8 @@ extension Worker {
                 endpoints: endpoints, left: left, upstreams: ResolverFile.remoteServers(),
                 needsEngine: (found.networkSettings?.networks ?? [:]).keys.count { $0 != "bridge" }
                     > endpoints.count { $0.address != nil })
-            if left != nil || !redirection.table.isEmpty { try await networks.redirectNames(redirection) }
+            guard left != nil || !redirection.table.isEmpty else { return }
+            try await networks.redirectNames(redirection.table.isEmpty ? redirection.ended : redirection)
         } catch {
             logger.warning("a container may find no services", metadata: ["container": "\(found.id)", "error": "\(error)"])
         }
@@ -131,9 +132,9 @@ extension Worker {
 
     /// Returns a task's container to the engine's resolver, which alone knows the names in networks that the user connects it to.
     public func restoreEngineNames(in container: String) async {
-        guard let found = try? await engine.inspect(PercentEncoding.encode(container)),
-            let taskID = found.config.labels?[TaskLabels.taskID]
-        else { return }
+        guard let found = try? await engine.inspect(container), let taskID = found.config.labels?[TaskLabels.taskID] else {
+            return
+        }
         await entries[taskID]?.runner.redirectNames(of: found, isEnding: true)
     }
 

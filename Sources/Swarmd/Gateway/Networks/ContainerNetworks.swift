@@ -171,13 +171,14 @@ struct ContainerNetworks: Sendable {
             case host = "HostConfig"
         }
 
+        var isTask: Bool { config?.labels?[TaskContainers.label] != nil }
+
         func isIn(_ network: String) -> Bool { settings?.networks?[network] != nil }
     }
 
     /// Reserves the addresses that a container lacks for its next start, because networks were removed and created again.
     func rejoin(_ name: String) async throws {
-        guard let container = try? await inspect(name).container, container.config?.labels?[TaskContainers.label] == nil
-        else { return }
+        guard let container = try? await inspect(name).container, !container.isTask else { return }
         let attached = await backend.attachedNetworks(of: container.id)
         for (network, former) in container.settings?.networks ?? [:]
         where NetworkLookup.isName(network) && !["default", "bridge", "host", "none"].contains(network) {
@@ -201,11 +202,22 @@ struct ContainerNetworks: Sendable {
     /// - Returns: Nil if only the engine is responsible.
     func connect(to network: String, _ body: ByteBuffer) async throws -> Response? {
         guard let container = Self.container(in: body) else { return nil }
-        await backend.willConnect(container)
         let owner = try await owner(of: network)
-        guard owner != .engine else { return nil }
         let found = try await inspect(container)
-        guard let existing = found.container else { return found.response }
+        guard let existing = found.container else { return owner == .engine ? nil : found.response }
+        var response = owner == .engine ? nil : try await connect(existing, to: network, of: owner, body)
+        guard existing.isTask else { return response }
+        if response == nil {
+            let local = try await engine.post(lookup.prefix + "/networks/\(PercentEncoding.encode(network))/connect", body: body)
+            response = .json(local.body, status: local.status)
+        }
+        if response?.status == 200 { await backend.connected(taskContainer: existing.id) }
+        return response
+    }
+
+    /// - Returns: Nil if the swarm has no such network.
+    private func connect(_ existing: Container, to network: String, of owner: Owner, _ body: ByteBuffer) async throws -> Response?
+    {
         var request = try JSONParser.parse(body.readableBytesView)
         let endpoint = EndpointDraft(request[field: "EndpointConfig"] ?? .null)
         let draft = try endpoint.draft(

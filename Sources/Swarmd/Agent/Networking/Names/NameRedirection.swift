@@ -54,7 +54,7 @@ public struct NameRedirection: Sendable, Equatable {
         redirect([Self.engineResolver], to: resolver)
     }
 
-    /// The rules that remain once queries go to the engine again.
+    /// The rules that remain once queries go to the engine again. `route_localnet` stays on, so its guard does, too.
     var ended: Self {
         var ended = self
         ended.table.chains = [Self.loopbackGuard]

@@ -15,8 +15,16 @@ extension TaskSpec {
         spec.container?.dns = container?.dns.unlessEqual(to: .init())
         spec.container?.healthcheck = container?.healthcheck.unlessEqual(to: .init())
         spec.container?.privileges = container?.privileges.unlessEqual(to: .init())
+        // Specs of earlier releases lack these defaults.
+        if container?.privileges?.seccomp?.mode.nonEmpty == nil { spec.container?.privileges?.seccomp?.mode = "default" }
+        if container?.privileges?.appArmor?.mode.nonEmpty == nil { spec.container?.privileges?.appArmor?.mode = "default" }
+        let mounts = container?.mounts?.map { given in
+            var mount = given
+            mount.bind?.propagation = given.bind?.propagation ?? "rprivate"
+            return mount
+        }
         // The engine mounts by depth in any case, and `docker service update` sorts mounts.
-        spec.container?.mounts = container?.mounts?.sorted {
+        spec.container?.mounts = mounts?.sorted {
             ($0.source ?? "", $0.target ?? "") < ($1.source ?? "", $1.target ?? "")
         }
         return spec

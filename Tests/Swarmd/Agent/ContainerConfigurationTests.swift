@@ -24,8 +24,23 @@ struct ContainerConfigurationTests {
 
     @Test
     func `fields missing from the spec are left to the engine`() throws {
-        let expected = try Self.json(#"{"Image": "busybox", "Labels": {\#(Self.labels)}, "HostConfig": {}}"#)
+        let expected = try Self.json(#"{"Image": "busybox:latest", "Labels": {\#(Self.labels)}, "HostConfig": {}}"#)
         #expect(try Self.json(.sample()) == expected)
+    }
+
+    @Test(arguments: [
+        ("hub:5000/shop", "hub:5000/shop:latest"), ("shop:2", "shop:2"), ("shop@sha256:12ab", "shop@sha256:12ab"),
+        ("4f2a9c01d7be", "4f2a9c01d7be"),
+    ])
+    func `only a name without a tag gets the tag latest`(given: String, expected: String) throws {
+        #expect(try ContainerConfiguration(.sample(image: given), on: Self.node).image == expected)
+    }
+
+    @Test
+    func `log options without a driver are for the default driver`() throws {
+        var task = TaskRecord.sample()
+        task.spec.logDriver = LogDriver(options: ["max-size": "1m"])
+        #expect(try ContainerConfiguration(task, on: Self.node).host.logConfig == .init(kind: "", options: ["max-size": "1m"]))
     }
 
     @Test
@@ -85,7 +100,7 @@ struct ContainerConfigurationTests {
         let expected = try Self.json(
             #"""
             {
-              "Image": "busybox", "Labels": {"own": "1", \#(Self.labels)}, "Entrypoint": ["/entry"], "Cmd": ["-v", "x"],
+              "Image": "busybox:latest", "Labels": {"own": "1", \#(Self.labels)}, "Entrypoint": ["/entry"], "Cmd": ["-v", "x"],
               "Hostname": "web-1", "WorkingDir": "/srv", "User": "1000:1000", "StopSignal": "SIGQUIT", "StopTimeout": 2,
               "Env": ["A=1", "NODE=host-1", "DOCKER_RESOURCE_GPU=u1,u2", "DOCKER_RESOURCE_SSD=3"],
               "Tty": true, "OpenStdin": true, "ExposedPorts": {"80/tcp": {}, "53/udp": {}},

@@ -145,7 +145,7 @@ struct WorkerFaultTests {
     @Test
     func `a task that crashed at its start is not restarted`() async throws {
         try await WorkerFixture.with { fixture in
-            await fixture.engine.set(exit: 3, of: "busybox", emitsEvent: false)
+            await fixture.engine.set(exit: 3, of: "busybox:latest", emitsEvent: false)
             await fixture.engine.fail("start", .breakAfter)
             let task = TaskRecord.sample()
             await fixture.assign(task, complete: true)

@@ -58,7 +58,7 @@ struct WorkerTests {
     @Test(arguments: [(0, ""), (3, "task: non-zero exit (3)")])
     func `the exit code decides between complete and failed`(code: Int, error: String) async throws {
         try await WorkerFixture.with { fixture in
-            await fixture.engine.set(exit: code, of: "busybox")
+            await fixture.engine.set(exit: code, of: "busybox:latest")
             let task = TaskRecord.sample()
             await fixture.assign(task, complete: true)
             let status = try await fixture.wait(for: task.id, code == 0 ? .complete : .failed)

@@ -129,6 +129,10 @@ import Testing
         for (change, text) in [
             (Self.subnet("10.1.0.5/24"), "invalid subnet 10.1.0.5/24: it should be 10.1.0.0/24"),
             (Self.subnet("10.1.0.0"), "invalid subnet 10.1.0.0: invalid CIDR block notation"),
+            (
+                { $0.ipam = .init(config: [IPAMPool(subnet: "10.1.0.0/24", auxiliaryAddresses: ["router": "10.2.0.1"])]) },
+                "invalid auxiliary address router: parent subnet"
+            ),
             (Self.subnet("10.1.0.0/30"), "the prefix must have 8 to 29 bits"),
             (Self.subnet("10.1.0.0/24", gateway: "10.2.0.1"), "invalid gateway 10.2.0.1"),
             (Self.subnet("10.1.0.0/24", gateway: "10.1.0.255"), "invalid gateway 10.1.0.255"),

@@ -194,6 +194,19 @@ import Testing
         #expect(!task.isCurrent(of: after, on: nil))
     }
 
+    @Test func `empty modes of a container get their defaults, and tasks without them stay`() async throws {
+        var container = ContainerSpec(image: "busybox")
+        container.privileges = .init(seccomp: .init(), appArmor: .init(mode: ""))
+        container.mounts = [Mount(kind: "bind", source: "/a", target: "/a", bind: .init(nonRecursive: true))]
+        let spec = ServiceSpec(name: "web", taskTemplate: TaskSpec(container: container))
+        let id = try #require(try await control.createService(spec).id)
+        let service = try #require(try await fixture.objects.service(id)).value
+        let stored = try #require(service.spec.taskTemplate.container)
+        #expect(stored.privileges == .init(seccomp: .init(mode: "default"), appArmor: .init(mode: "default")))
+        #expect(stored.mounts?.first?.bind?.propagation == "rprivate")
+        #expect(TaskSpec(container: stored).withoutEmptyObjects == spec.taskTemplate.withoutEmptyObjects)
+    }
+
     /// The spec of `docker service create busybox`, as recorded from Swarm mode's answer.
     @Test func `a spec is returned as it was sent`() async throws {
         let text = #"""

@@ -150,7 +150,7 @@ extension ContainerConfiguration {
             throw InvalidTask("this node can only run containers")
         }
         let spec = try TaskTemplates(task, on: node).expand(given)
-        self.image = image
+        self.image = Self.tagged(image)
         hostname = spec.hostname.nonEmpty
         user = spec.user.nonEmpty
         tty = spec.tty
@@ -169,6 +169,12 @@ extension ContainerConfiguration {
         host.mounts = ((spec.mounts ?? []) + files).nonEmpty
         publishPorts(of: task)
         attachNetworks(of: task, endpoints: endpoints)
+    }
+
+    /// Returns the name with the tag `latest` if it has no tag or digest, as `docker ps` shows it in Swarm mode.
+    private static func tagged(_ image: String) -> String {
+        let mayBeID = image.allSatisfy(\.isHexDigit)
+        return mayBeID || image.split(separator: "/").last?.contains(":") == true ? image : image + ":latest"
     }
 
     /// - Parameter spec: the container spec with its templates expanded.

@@ -23,8 +23,9 @@ extension ContainerHostConfiguration {
         isolation = spec.isolation.nonEmpty
         securityOptions = Self.securityOptions(spec.privileges).nonEmpty
         oomScoreAdjustment = spec.oomScoreAdjustment
-        logConfig = logDriver.flatMap { driver in
-            driver.name.nonEmpty.map { LogConfiguration(kind: $0, options: driver.options ?? [:]) }
+        // Options without a name are for the engine's default driver.
+        logConfig = logDriver.flatMap {
+            $0 == LogDriver() ? nil : LogConfiguration(kind: $0.name ?? "", options: $0.options ?? [:])
         }
     }
 

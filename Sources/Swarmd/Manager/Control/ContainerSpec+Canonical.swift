@@ -49,6 +49,8 @@ extension ContainerSpec.Privileges {
     fileprivate func canonical() throws(APIError) -> ContainerSpec.Privileges {
         var privileges = self
         privileges.noNewPrivileges = noNewPrivileges.nonFalse
+        if !["unconfined", "custom"].contains(seccomp?.mode) { privileges.seccomp?.mode = "default" }
+        if appArmor?.mode != "disabled" { privileges.appArmor?.mode = "default" }
         if let spec = credentialSpec {
             let sources = [("\"config\"", spec.config), ("\"file\"", spec.file), ("\"registry\"", spec.registry)]
                 .filter { $0.1.nonEmpty != nil }.map(\.0)
@@ -86,7 +88,8 @@ extension Mount {
         }
         mount.bind = bind.map {
             Bind(
-                propagation: $0.propagation.nonEmpty, nonRecursive: $0.nonRecursive.nonFalse,
+                propagation: $0.propagation.nonEmpty ?? ($0.nonRecursive == true ? "rprivate" : nil),
+                nonRecursive: $0.nonRecursive.nonFalse,
                 createMountpoint: $0.createMountpoint.nonFalse, readOnlyNonRecursive: $0.readOnlyNonRecursive.nonFalse,
                 readOnlyForceRecursive: $0.readOnlyForceRecursive.nonFalse)
         }

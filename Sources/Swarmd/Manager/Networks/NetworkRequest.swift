@@ -63,7 +63,7 @@ extension NetworkCreateRequest {
         guard pools.count <= 1 else { throw .remote(.unimplemented, "swarm networks have exactly one subnet") }
         guard let pool = pools.first else { return [] }
         func refusal(_ text: String) -> APIError { APIError(400, "invalid network config:\n\(text)") }
-        guard let subnet = pool.subnet.nonEmpty else { throw refusal("gateway and ip-range require a subnet") }
+        let subnet = pool.subnet ?? ""
         guard let block = IPv4Block(subnet) else {
             if subnet.contains(":") { throw .remote(.unimplemented, "swarm networks do not support IPv6") }
             throw refusal("invalid subnet \(subnet): invalid CIDR block notation")
@@ -82,6 +82,12 @@ extension NetworkCreateRequest {
             guard let address = IPv4Address(gateway) else { throw refusal("invalid gateway address: \(gateway)") }
             guard block.hosts.contains(address.number) else {
                 throw refusal("invalid gateway \(gateway): not a host address of subnet \(subnet)")
+            }
+        }
+        for (name, text) in (pool.auxiliaryAddresses ?? [:]).sorted(by: <) {
+            guard let address = IPv4Address(text) else { throw refusal("invalid auxiliary address \(name): invalid address") }
+            guard block.contains(address) else {
+                throw refusal("invalid auxiliary address \(name): parent subnet \(subnet) doesn't contain this address")
             }
         }
         return [IPAMConfig(subnet: block.description, range: pool.range.nonEmpty, gateway: pool.gateway.nonEmpty)]

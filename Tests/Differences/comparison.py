@@ -1,5 +1,6 @@
 """Runs steps on two swarms, and finds the differences that are not on the list of intended ones."""
 
+import json
 import re
 import time
 import tomllib
@@ -44,14 +45,14 @@ class Difference:
         return f"{self.path}\n  swarmd: {self.ours}\n  Docker: {self.dockers}"
 
 
-def intended() -> list[re.Pattern[str]]:
-    """Returns the patterns of intended.toml. Each of its entries has to quote differences.md."""
+def intended(key: str = "matches") -> list[re.Pattern[str]]:
+    """Returns the patterns that intended.toml has under a key. Each of its entries has to quote differences.md."""
     document = DOCUMENT.read_text()
     entries = tomllib.loads(HERE.joinpath("intended.toml").read_text())["difference"]
     for entry in entries:
         if entry["says"] not in document:
             raise SystemExit(f'differences: intended.toml quotes "{entry["says"]}", which is not in {DOCUMENT}')
-    return [re.compile(pattern, re.DOTALL) for entry in entries for pattern in entry["matches"]]
+    return [re.compile(pattern, re.DOTALL) for entry in entries for pattern in entry.get(key, [])]
 
 
 class Comparison:
@@ -130,13 +131,23 @@ class Comparison:
 
 def add_command(after: Observation, step: Step, result: Result, before: Observation) -> None:
     """Adds a command's status and output, the containers that it leaves, and the tasks that it has created."""
-    verb = re.search(r"docker( [a-z]+\b){1,2}( --filter \w+)?", step.line)
+    verb = re.search(r"(?<=-X )\w+ engine[\w/]+", step.line) or re.search(r"docker( [a-z]+\b){1,2}( --filter \w+)?", step.line)
+    # Some options crash the client, which then prints addresses of its memory.
+    output = result.output.partition("[signal SIG")[0]
     # Lines of several objects or nodes come in any order.
-    lines = sorted(filter(None, map(str.strip, after.normalized(before.named(result.output)).splitlines())))
+    lines = sorted(filter(None, map(canonical, after.normalized(before.named(output)).splitlines())))
     after.facts[f"command {verb[0] if verb else step.line}"] = {f"{result.status} {lines} leaves {after.standalone}"}
-    if step.command.startswith("docker service") or "docker stack" in step.command:
+    if step.command.startswith("docker service") or "docker stack" in step.command or "engine/services/" in step.line:
         for service, count in Counter(name for task, name in after.tasks.items() if task not in before.tasks).items():
             after.facts[f"new tasks {service}"] = {str(count)}
+
+
+def canonical(line: str) -> str:
+    """Returns a line of output. A JSON object loses the order of its fields, and its empty ones."""
+    try:
+        return json.dumps({key: value for key, value in json.loads(line).items() if value}, sort_keys=True)
+    except (ValueError, AttributeError):
+        return line.strip()
 
 
 def compare(ours: Facts, dockers: Facts) -> list[Difference]:

@@ -23,6 +23,8 @@ ANONYMOUS = [
     (re.compile(r"\bnode-\d\b"), "<machine>"),
     # The error names the user with the lowest ID.
     (re.compile(r"(?<=in use by service )<\w+>"), "<service>"),
+    # The free port that the swarm chooses.
+    (re.compile(r"\b300\d\d\b"), "<port>"),
     # Each engine goes round its pools for local networks.
     (re.compile(r"\b(?:172|192\.168)(?:\.\d+){2,3}(?:/\d+)?"), "<address>"),
     # Steps choose addresses that end in 50 or 60, and the swarm all others.
@@ -56,6 +58,7 @@ class Observation:
         for kind in ("secret", "config"):
             for item in others[kind]:
                 self._add(f"{kind} {item['Spec']['Name']}", item["Spec"])
+        self._add("swarm", swarm.get("manager", "/swarm")["Spec"])
         self._add_services()
         self._add_networks()
         self._add_containers()

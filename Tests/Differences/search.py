@@ -11,9 +11,11 @@ import sys
 import time
 from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from comparison import Comparison, Difference, intended
 from options import Options
+from specification import Specification
 from steps import Step, Typist
 from swarm import Swarm, VirtualSwarm
 
@@ -58,6 +60,9 @@ def repeated(comparison: Comparison, steps: list[Step], findings: list[Finding],
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("seeds", type=int, nargs="*", help="sequences to run; without any, new ones until the time is over")
+    parser.add_argument(
+        "--specification", type=Path, required=True, metavar="FILE", help="of the API, from scripts/build/api-specification"
+    )
     parser.add_argument("--minutes", type=float, default=10)
     parser.add_argument("--length", type=int, default=16, help="steps of a sequence")
     parser.add_argument("--shrink", type=float, default=120, metavar="SECONDS", help="time for shortening a sequence")
@@ -65,11 +70,13 @@ def main() -> int:
     parser.add_argument("--machines", action="store_true", help="use virtual machines, and compare published ports and virtual addresses")
     arguments = parser.parse_args()
     accepted = [] if arguments.control else intended()
+    avoided = intended("avoids")
     kind = VirtualSwarm if arguments.machines else Swarm
     with ThreadPoolExecutor(2) as threads:
         ours, dockers = threads.map(lambda first: kind(first, uses_engine=first == 3 or arguments.control), (1, 3))
     comparison = Comparison(ours, dockers, accepted)
     options = Options(lambda command: dockers.require("manager", f"docker {command} --help"))
+    specification = Specification(arguments.specification)
 
     end = time.monotonic() + 60 * arguments.minutes
     new = itertools.takewhile(lambda _: time.monotonic() < end, itertools.count(random.randrange(10**6)))
@@ -77,15 +84,15 @@ def main() -> int:
     known: set[str] = set()
     sequences = steps_run = unsteady = 0
     for seed in seeds:
-        steps = Typist(seed, options).sequence(arguments.length)
+        drawn = Typist(seed, options, specification).sequence(arguments.length)
+        steps = [step for step in drawn if not any(pattern.search(step.line) for pattern in avoided)]
         start, comparison.steps_run = time.monotonic(), 0
         seen = list(comparison.run(steps, known))
         sequences, steps_run = sequences + 1, steps_run + comparison.steps_run
         print(f"seed {seed}: {comparison.steps_run} steps in {time.monotonic() - start:.0f} s, {len(seen)} new differences")
         findings = repeated(comparison, steps, seen, known)
-        for count, difference in seen:
-            if (count, difference) not in findings:
-                print(f"Not again in a second run, after {steps[count - 1]}\n{difference}")
+        for count, group in itertools.groupby((once for once in seen if once not in findings), key=lambda finding: finding[0]):
+            print(f"Not again in a second run, after {steps[count - 1]}", *(difference for _, difference in group), sep="\n")
         unsteady += len(findings) < len(seen)
         known |= {difference.kind for _, difference in findings}
         for count, group in itertools.groupby(findings, key=lambda finding: finding[0]):

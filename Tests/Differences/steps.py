@@ -8,12 +8,14 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from options import Options, forms
+from specification import Specification
 from swarm import ROLES
 
 # A program that logs a line, listens on port 80, and ends at once when it is told to.
 SERVER = ["sh", "-c", 'trap "exit 0" TERM; echo up; httpd 2>/dev/null; sleep 1d & wait']
 NAMES = re.compile(r"\b(?:[nscxk][1-3]|st)\b")
 SERVICES, NETWORKS, CONTAINERS = ["s1", "s2"], ["n1", "n2"], ["c1", "c2"]
+CURL = "curl -sg --unix-socket /run/docker.sock"
 
 
 @dataclass(frozen=True)
@@ -40,23 +42,47 @@ class Step:
         return f"{self.role}$ {self.line}"
 
 
+def request(route: str, body: str, changes: tuple[str, ...]) -> Step:
+    """Returns a step that posts what jq makes of the output of the command `body`, as the libraries of Ansible and Terraform do."""
+    identifiers = "".join(
+        f' --arg {name} "$(docker {kind} ls -q -f name={name})"'
+        for kind, name in (("secret", "x1"), ("config", "k1"))
+        if any(f"${name}" in change for change in changes)
+    )
+    post = f"{CURL} --fail-with-body -w '\\n%{{http_code}}' --json @- -X POST engine{route}"
+    return Step("manager", f"{body} | jq{identifiers} '.", tuple(f"| {change}" for change in changes), f"' | {post}")
+
+
+def creation(kind: str, body: dict[str, object], changes: tuple[str, ...]) -> Step:
+    return request(f"/{kind}s/create", f"echo {shlex.quote(json.dumps(body))}", changes)
+
+
+def update(path: str, changes: tuple[str, ...]) -> Step:
+    """Returns a step that changes the spec of an object such as `/services/s1`."""
+    return request(f"{path}/update?version=$({CURL} engine{path} | jq .Version.Index)", f"{CURL} engine{path} | jq .Spec", changes)
+
+
 class Typist:
     """Draws steps from a seed. It prefers names that it has used, but does not know which commands have failed."""
 
-    def __init__(self, seed: int, options: Options) -> None:
+    def __init__(self, seed: int, options: Options, specification: Specification) -> None:
         self._random = random.Random(seed)
         self._options = options
+        self._specification = specification
         self._created: list[str] = []
         self._places: dict[str, str] = {}
+        #: The mode of the stack's job, while the stack is deployed.
+        self._job_mode: str | None = None
 
     def sequence(self, length: int) -> list[Step]:
         kinds: list[tuple[int, Callable[[], Step]]] = [
             (2, self._create_network), (1, self._create_local_network), (2, self._change_network), (2, self._data),
             (4, self._create_service), (6, self._change_service), (3, self._create_container), (5, self._change_container),
             (3, self._stack), (1, self._compose), (1, self._node), (1, self._host), (5, self._query),
-            (1, self._create_host_service),
+            (1, self._create_host_service), (3, self._post_service), (4, self._post_update), (2, self._post_other), (2, self._get_list),
         ]  # fmt: skip
-        steps = [self._create_network(), self._data(), self._create_service(), self._create_container()]
+        first_service = self._random.choice([self._create_service, self._create_service, self._post_service])
+        steps = [self._create_network(), self._data(), first_service(), self._create_container()]
         while len(steps) < length:
             repeats = self._random.random() < 0.15
             draw = self._random.choices([kind for _, kind in kinds], [weight for weight, _ in kinds])[0]
@@ -70,6 +96,11 @@ class Typist:
         known = self._options.of(command)
         names = self._random.sample(sorted(known), self._random.randint(0, min(most, len(known))))
         return always + tuple(self._one(*known[name]) for name in names)
+
+    def _changes(self, route: str, most: int) -> tuple[str, ...]:
+        known = self._specification.changes(route)
+        paths = self._random.sample(sorted(known), self._random.randint(0, min(most, len(known))))
+        return tuple(self._one(*known[path]) for path in paths)
 
     def _maybe(self, chance: float, name: str) -> tuple[str, ...]:
         return (self._one(*forms(name, "string")),) if self._random.random() < chance else ()
@@ -151,13 +182,19 @@ class Typist:
 
     def _stack(self) -> Step:
         if "st" in self._created and self._random.random() < 0.2:
+            self._job_mode = None
             return Step("manager", "docker stack rm st")
         self._created.append("st")
         web = {"image": "busybox", "command": SERVER, "deploy": {"update_config": {"monitor": "1s"}}}
         if self._random.random() < 0.3:
             web["environment"] = ["A=1"]
-        job = {"image": "busybox", "command": ["true"], "deploy": {"mode": self._one("replicated-job", "replicated-job", "global-job")}}
+        mode = self._job_mode or self._one("replicated-job", "replicated-job", "global-job")
+        job = {"image": "busybox", "command": ["true"], "deploy": {"mode": mode}}
         services = {"web": web, "job": job} if self._random.random() < 0.7 else {"web": web}
+        if self._job_mode and self._random.random() < 0.1:
+            # A change of mode fails. It comes alone: the client takes the services in random order, and stops at the first error.
+            services = {"web": web | {"deploy": {"mode": "global"}}}
+        self._job_mode = mode
         file = shlex.quote(json.dumps({"version": "3.9", "services": services}))
         return Step("manager", f"echo {file} | docker stack deploy -d -c -", self._random.choice([(), ("--prune",)]), "st")
 
@@ -192,3 +229,32 @@ class Typist:
             "docker stack ls; docker stack services --format '{{.Name}} {{.Replicas}}' st",
         ]
         return Step("manager", self._one(*lines))
+
+    def _post_service(self) -> Step:
+        """Creates a service without the defaults that the docker command adds."""
+        body: dict[str, object] = {"Name": self._new(SERVICES), "TaskTemplate": {"ContainerSpec": {"Image": "busybox", "Args": SERVER}}}
+        mode = self._random.choice([(), (), (".Mode.Global = {}",), (".Mode.Replicated = {}",), (".Mode.Replicated.Replicas = 2",)])
+        return creation("service", body, mode + self._changes("/services/create", 4))
+
+    def _post_update(self) -> Step:
+        return update(f"/services/{self._old(SERVICES)}", self._changes("/services/create", 2))
+
+    def _post_other(self) -> Step:
+        kind, name = self._random.choice([("secret", "x1"), ("config", "k1")])
+        network: dict[str, object] = {"Name": "n2", "Driver": "overlay"}
+        steps = [
+            creation("network", network, self._changes("/networks/create", 3)),
+            creation(kind, {"Name": name, "Data": "ZGF0YQ=="}, self._changes(f"/{kind}s/create", 2)),
+            update(f"/{kind}s/{name}", self._changes(f"/{kind}s/{{id}}/update", 1)),
+            update(f"/nodes/{self._one(*ROLES)}", self._changes("/nodes/{id}/update", 2)),
+            update("/swarm", self._changes("/swarm/update", 2)),
+        ]
+        return self._random.choice(steps)
+
+    def _get_list(self) -> Step:
+        route = self._one("/services", "/tasks", "/nodes", "/networks", "/secrets", "/configs")
+        known = self._specification.filters(route)
+        names = self._random.sample(sorted(known), self._random.randint(1, 2))
+        filters = {name: sorted({self._one(*known[name]) for _ in range(self._random.randint(1, 2))}) for name in names}
+        shown = ".message? // (map(.ServiceID // .Description.Hostname // .Spec.Name // .Name) | unique[])"
+        return Step("manager", f"{CURL} -G --data-urlencode 'filters={json.dumps(filters)}' -X GET engine{route} | jq -r '{shown}'")

@@ -15,10 +15,14 @@ from typing import Any
 ROLES = ("manager", "worker")
 
 RESET = """
+# Swarm mode can crash the engine, and systemd refuses more than three starts a minute.
+revive() { systemctl reset-failed; systemctl start docker; }
+revive
 docker swarm leave --force; docker ps -aq | xargs -r docker rm -f
 docker network ls -q --filter type=custom | xargs -r docker network rm; docker volume prune -af
 # Swarm mode can leave a network behind that only a restart removes.
 docker network ls -q --filter type=custom | grep -q . && systemctl restart docker
+revive
 # It can also leave a tunnel behind, and then fails in each later network with the same number.
 for namespace in /run/docker/netns/[0-9]*-*; do umount "$namespace" && rm "$namespace"; done
 ip -o link | grep -o 'vx-[-0-9a-z]*' | xargs -rn 1 ip link delete

@@ -80,6 +80,9 @@ class Comparison:
                     yield count, difference
             if not after or any(difference.parts_swarms for difference in differences):
                 return
+            # After an update that is stuck, or with tasks that keep failing, chance decides what the next step finds.
+            if not all(observation.is_quiet for observation in after):
+                return
             before = after
 
     def _run(self, step: Step) -> tuple[Result, ...]:

@@ -93,14 +93,14 @@ class Typist:
         return self._random.choice(choices)
 
     def _some(self, command: str, most: int, always: tuple[str, ...] = ()) -> tuple[str, ...]:
-        known = self._options.of(command)
-        names = self._random.sample(sorted(known), self._random.randint(0, min(most, len(known))))
-        return always + tuple(self._one(*known[name]) for name in names)
+        return always + self._draw(self._options.of(command), most)
 
     def _changes(self, route: str, most: int) -> tuple[str, ...]:
-        known = self._specification.changes(route)
-        paths = self._random.sample(sorted(known), self._random.randint(0, min(most, len(known))))
-        return tuple(self._one(*known[path]) for path in paths)
+        return self._draw(self._specification.changes(route), most)
+
+    def _draw(self, known: dict[str, list[str]], most: int) -> tuple[str, ...]:
+        names = self._random.sample(sorted(known), self._random.randint(0, min(most, len(known))))
+        return tuple(self._one(*known[name]) for name in names)
 
     def _maybe(self, chance: float, name: str) -> tuple[str, ...]:
         return (self._one(*forms(name, "string")),) if self._random.random() < chance else ()

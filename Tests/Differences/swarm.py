@@ -15,7 +15,7 @@ from typing import Any
 ROLES = ("manager", "worker")
 
 RESET = """
-# Swarm mode can crash the engine, and systemd refuses more than three starts a minute.
+# An engine can be down after a sequence, and systemd refuses more than three starts a minute.
 revive() { systemctl reset-failed; systemctl start docker; }
 revive
 docker swarm leave --force; docker ps -aq | xargs -r docker rm -f

@@ -174,7 +174,7 @@ extension ContainerConfiguration {
     /// Returns the name with the tag `latest` if it has no tag or digest, as `docker ps` shows it in Swarm mode.
     private static func tagged(_ image: String) -> String {
         let mayBeID = image.allSatisfy(\.isHexDigit)
-        return mayBeID || image.split(separator: "/").last?.contains(":") == true ? image : image + ":latest"
+        return mayBeID || ImageReference(image).version != nil ? image : image + ":latest"
     }
 
     /// - Parameter spec: the container spec with its templates expanded.

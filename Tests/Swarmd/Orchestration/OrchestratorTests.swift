@@ -284,6 +284,39 @@ struct Harness {
         #expect(harness.wanted().isEmpty)
     }
 
+    @Test func `a task obeys the present constraints of its service, unless its node is paused`() throws {
+        let placement = Placement(constraints: ["node.labels.old==1"])
+        var harness = Harness(Fixture.service("db", Fixture.replicated(1), TaskSpec(placement: placement)), nodes: [])
+        harness.orchestrator.put(Fixture.node("a", labels: ["old": "1", "new": "1"]))
+        harness.decide()
+        harness.settle()
+        let task = try #require(harness.wanted(.running).first)
+        harness.orchestrator.put(Fixture.node("a", availability: .pause))
+        harness.decide()
+        #expect(harness.wanted().map(\.id) == [task.id])
+
+        harness.orchestrator.put(Fixture.node("a", labels: ["old": "1", "new": "1"]))
+        harness.update { $0.taskTemplate.placement?.constraints = ["node.labels.new==1"] }
+        harness.orchestrator.put(Fixture.node("a", labels: ["new": "1"]))
+        harness.decide()
+        #expect(harness.wanted().map(\.id) == [task.id])
+
+        harness.orchestrator.put(Fixture.node("a"))
+        harness.decide()
+        #expect(harness.tasks[task.id]?.status.error == "assigned node no longer meets constraints")
+    }
+
+    @Test func `a failed task of a global service returns when its node is no longer paused`() throws {
+        var harness = Harness(Fixture.service("agent", ServiceMode(global: .init())), nodes: ["a"])
+        harness.settle()
+        harness.orchestrator.put(Fixture.node("a", availability: .pause))
+        harness.report(try #require(harness.wanted().first).id, .failed)
+        #expect(harness.wanted().isEmpty)
+        harness.orchestrator.put(Fixture.node("a"))
+        harness.decide()
+        #expect(harness.wanted().map(\.nodeID) == ["a"])
+    }
+
     @Test func `a job respects its concurrency limit and completes`() {
         var service = Fixture.service(
             "job", ServiceMode(replicatedJob: .init(maxConcurrent: 2, totalCompletions: 5)))

@@ -280,13 +280,16 @@ extension Plan {
 extension Plan {
     /// Rejects tasks whose node no longer meets the placement constraints. Reservations are checked only when a task is
     /// scheduled.
+    ///
+    /// A task can outlast a change of the constraints. It stays if the service's allow its node, and is left to the rolling update if
+    /// only its own do.
     private mutating func enforceConstraints() {
         guard service.spec.taskTemplate.placement?.constraints?.isEmpty == false else { return }
+        let present = TaskRequirements(service)
         for task in tasks.values.sorted(by: { $0.id < $1.id }) where isWanted(task) && !task.status.state.isTerminal {
-            guard let node = task.nodeID.flatMap({ nodes[$0] }), TaskRequirements(task).mismatch(with: node) == .constraints
-            else {
-                continue
-            }
+            guard let node = task.nodeID.flatMap({ nodes[$0] }), !node.isPaused, present.mismatch(with: node) == .constraints,
+                TaskRequirements(task).mismatch(with: node) == .constraints
+            else { continue }
             reject(
                 task, message: "task rejected by constraint enforcer", error: "assigned node no longer meets constraints")
         }

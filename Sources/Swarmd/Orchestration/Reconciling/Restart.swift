@@ -62,6 +62,8 @@ extension Plan {
                 }
                 advance(task.id, .shutdown)
                 guard newer.isEmpty, hasEnded || mayMove, mayRestart(task) else { continue }
+                // A global service gets its task again when the node accepts one.
+                if !isJob, case .node(let id) = slot, nodes[id]?.isPaused == true { continue }
                 // Only failed tasks are restarted with a delay.
                 let start = now + (hasEnded ? restartDelay(of: task) : .zero)
                 create(slot, desired: .ready, startsAfter: start)

@@ -127,6 +127,16 @@ struct ContainerConfigurationTests {
         #expect(try Self.json(task) == expected)
     }
 
+    @Test func `mounts lose the options of other types that Swarm mode ignores`() throws {
+        let (volume, tmpfs) = (Mount.Volume(noCopy: true), Mount.Tmpfs(sizeBytes: 1024))
+        let task = TaskRecord.sample {
+            $0.mounts = ["tmpfs", "volume"].map { Mount(kind: $0, target: "/data", volume: volume, tmpfs: tmpfs) }
+        }
+        let mounts = try #require(try ContainerConfiguration(task, on: Self.node).host.mounts)
+        #expect(mounts.map(\.volume) == [nil, volume])
+        #expect(mounts.map(\.tmpfs) == [tmpfs, nil])
+    }
+
     @Test(arguments: ["host", "none", "bridge"])
     func `predefined networks are passed to the engine`(network: String) throws {
         var task = TaskRecord.sample()

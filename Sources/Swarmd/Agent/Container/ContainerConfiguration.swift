@@ -166,7 +166,7 @@ extension ContainerConfiguration {
         stopTimeout = spec.stopGracePeriod.map { ($0 + 999_999_999) / 1_000_000_000 }
         host = ContainerHostConfiguration(spec, resources: task.spec.resources, logDriver: task.spec.logDriver)
         for mount in spec.mounts ?? [] { try mount.validate() }
-        host.mounts = ((spec.mounts ?? []) + files).nonEmpty
+        host.mounts = ((spec.mounts ?? []).map(\.withoutIgnoredOptions) + files).nonEmpty
         publishPorts(of: task)
         attachNetworks(of: task, endpoints: endpoints)
     }

@@ -2,6 +2,13 @@ import DockerAPI
 import SwarmModel
 
 extension Mount {
+    /// The mount without the options of other types that Swarm mode ignores. The engine's API refuses them.
+    var withoutIgnoredOptions: Mount {
+        var mount = self
+        if kind == "tmpfs" { mount.volume = nil } else { mount.tmpfs = nil }
+        return mount
+    }
+
     /// - Throws: `InvalidTask`, with Swarm mode's messages.
     func validate() throws {
         let target = target ?? ""

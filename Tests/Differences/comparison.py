@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TypeVar
 
 from observation import Facts, Observation
-from steps import NAMES, Step
+from steps import NAMES, WITH_LOCAL_NETWORK, Step
 from swarm import Result, Swarm, UnavailableError
 
 Answer = TypeVar("Answer")
@@ -78,12 +78,19 @@ class Comparison:
                 if self._is_new(difference, known):
                     known.add(difference.kind)
                     yield count, difference
-            if not after or any(difference.parts_swarms for difference in differences):
+            if not after or (any(difference.parts_swarms for difference in differences) and not self._reunite(step)):
                 return
             # After an update that is stuck, or with tasks that keep failing, chance decides what the next step finds.
             if not all(observation.is_quiet for observation in after):
                 return
             before = after
+
+    def _reunite(self, step: Step) -> bool:
+        """Removes the container of a step that has parted the swarms, so that the sequence can go on. Returns False for other steps."""
+        if not (containers := [name for name in step.names if name.startswith("c")]):
+            return False
+        self._run(Step(step.role, "docker rm -f", (), " ".join(containers)))
+        return True
 
     def _run(self, step: Step) -> tuple[Result, ...]:
         def run(swarm: Swarm) -> Result:
@@ -134,7 +141,8 @@ class Comparison:
 
 def add_command(after: Observation, step: Step, result: Result, before: Observation) -> None:
     """Adds a command's status and output, the containers that it leaves, and the tasks that it has created."""
-    verb = re.search(r"(?<=-X )\w+ engine[\w/]+", step.line) or re.search(r"docker( [a-z]+\b){1,2}( --filter \w+)?", step.line)
+    line = step.line.removeprefix(WITH_LOCAL_NETWORK)
+    verb = re.search(r"(?<=-X )\w+ engine[\w/]+", line) or re.search(r"docker( [a-z]+\b){1,2}( --filter \w+)?", line)
     # Some options crash the client, which then prints addresses of its memory.
     output = result.output.partition("[signal SIG")[0]
     # Lines of several objects or nodes come in any order.

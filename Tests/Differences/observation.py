@@ -118,10 +118,12 @@ class Observation:
             tasks = [task for task in self._tasks if task["ServiceID"] == service["ID"]]
             current = [task for task in tasks if task["DesiredState"] in ("running", "complete")]
             self._add(f"tasks {name}", Counter(task["Status"]["State"] for task in current))
+            origin = " with the deprecated field" if service["Spec"].get("Networks") else ""
             for task in current:
                 status = {key: task["Status"].get(key) for key in ("Message", "Err", "PortStatus")}
                 networks = [place["Network"]["ID"] for place in task.get("NetworksAttachments", [])]
-                self._add(f"task {name}", {"Spec": task["Spec"], "Status": status})
+                self._add(f"task {name}", {"Spec": task["Spec"] | {"Networks": None}, "Status": status})
+                self._add(f"task {name}{origin} Spec.Networks", task["Spec"].get("Networks"))
                 self._add(f"task {name} {task['Status']['State']} Networks", sorted(map(self.normalized, networks)))
 
     def _add_networks(self) -> None:
@@ -183,7 +185,7 @@ class Observation:
 
     def _add_insides(self, running: list[tuple[str, Any]], virtual: dict[str, str]) -> None:
         owners = {
-            endpoint["IPAddress"]: f"{owner(container)}@{network}"
+            endpoint["IPAddress"]: f"{owner(container)}@{'internal ' if self._is_internal(network) else ''}{network}"
             for _, container in running
             for network, endpoint in container["NetworkSettings"]["Networks"].items()
             if self._is_overlay(network)
@@ -211,17 +213,22 @@ class Observation:
 
     def _add_files(self, name: str, inside: Inside, networks: set[str]) -> None:
         is_known_in_ingress = networks == {"ingress"} or ("ingress" in networks and bool(LOCAL_DRIVERS & set(map(self._driver, networks))))
+        is_partly_internal = len(set(map(self._is_internal, networks))) > 1
+        remark = " known in ingress" if is_known_in_ingress else " partly internal" if is_partly_internal else ""
         self._add(f"inside {name} environment", inside.environment())
         for mount in inside.mounts():
             path, mode = mount.split()
             self._add(f"inside {name} mount {path}", mode)
             if path.startswith(("/run/secrets/", "/k", "/etc/k", "/etc/resolv", "/etc/hosts")):
-                place = " known in ingress" if is_known_in_ingress and path == "/etc/hosts" else ""
+                place = remark if path == "/etc/hosts" else ""
                 self._add(f"inside {name}{place} file {path}", inside.file(path))
 
     def _driver(self, name: str) -> str:
         """Returns the driver of a swarm network, and nothing for other networks."""
         return next((network["Driver"] for network in self._networks if network["Name"] == name and network["Scope"] == "swarm"), "")
+
+    def _is_internal(self, name: str) -> bool:
+        return any(network["Name"] == name and network["Internal"] for network in self._networks)
 
     def _is_overlay(self, name: str) -> bool:
         return self._driver(name) == "overlay"

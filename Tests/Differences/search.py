@@ -85,7 +85,7 @@ def main() -> int:
     sequences = steps_run = unsteady = 0
     for seed in seeds:
         drawn = Typist(seed, options, specification).sequence(arguments.length)
-        steps = [step for step in drawn if not any(pattern.search(step.line) for pattern in avoided)]
+        steps = [step.avoiding(avoided) for step in drawn]
         start, comparison.steps_run = time.monotonic(), 0
         seen = list(comparison.run(steps, known))
         sequences, steps_run = sequences + 1, steps_run + comparison.steps_run

@@ -16,6 +16,7 @@ SERVER = ["sh", "-c", 'trap "exit 0" TERM; echo up; httpd 2>/dev/null; sleep 1d 
 NAMES = re.compile(r"\b(?:[nscxk][1-3]|st)\b")
 SERVICES, NETWORKS, CONTAINERS = ["s1", "s2"], ["n1", "n2"], ["c1", "c2"]
 CURL = "curl -sg --unix-socket /run/docker.sock"
+WITH_LOCAL_NETWORK = "docker network create n3 >/dev/null 2>&1; "
 
 
 @dataclass(frozen=True)
@@ -37,6 +38,11 @@ class Step:
 
     def without(self, option: str) -> "Step":
         return replace(self, options=tuple(other for other in self.options if other != option))
+
+    def avoiding(self, patterns: list[re.Pattern[str]]) -> "Step":
+        """Returns the step without each option that makes its line match a pattern."""
+        lines = {option: replace(self, options=(option,)).line for option in self.options}
+        return replace(self, options=tuple(o for o in self.options if not any(pattern.search(lines[o]) for pattern in patterns)))
 
     def __str__(self) -> str:
         return f"{self.role}$ {self.line}"
@@ -178,6 +184,8 @@ class Typist:
         verb = self._one("connect", "connect", "disconnect", "start", "stop", "restart", "rm -f")
         if not verb.endswith("connect"):
             return Step(role, f"docker {verb}", (), name)
+        if self._random.random() < 0.25:
+            return Step(role, f"{WITH_LOCAL_NETWORK}docker network {verb}", (), f"n3 {name}")
         return Step(role, f"docker network {verb}", self._some(f"network {verb}", 1), f"{self._old(NETWORKS)} {name}")
 
     def _stack(self) -> Step:

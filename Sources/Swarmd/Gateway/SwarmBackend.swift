@@ -61,8 +61,8 @@ public protocol SwarmBackend: Sendable {
     func checkStart(of container: String) async throws -> String?
     /// Completes the networks of a container that has started.
     func started(_ container: String) async
-    /// Completes `docker network connect` for the container of a task.
-    func connected(taskContainer id: String) async
+    /// Completes `docker network connect` or `disconnect` with a network of the engine.
+    func localNetworksChanged(of container: String) async
 
     /// The swarm's events from now on. The stream stays silent while this node is not a manager.
     func events() async -> AsyncStream<SwarmEvent>

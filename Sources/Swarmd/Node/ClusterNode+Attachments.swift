@@ -61,7 +61,9 @@ extension ClusterNode {
 
     public func started(_ container: String) async { await state.node?.agent.worker.follow(container) }
 
-    public func connected(taskContainer id: String) async { await state.node?.agent.worker.restoreEngineNames(in: id) }
+    public func localNetworksChanged(of container: String) async {
+        await state.node?.agent.worker.localNetworksChanged(of: container)
+    }
 
     /// Releases the addresses of all standalone containers on this node, which leaves the swarm.
     func releaseAllAddresses() async {

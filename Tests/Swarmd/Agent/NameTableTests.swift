@@ -84,10 +84,10 @@ import Testing
         #expect(try Self.addresses(name, from: "10.0.1.11").joined(separator: " ") == expected)
     }
 
-    @Test func `a name in two networks resolves to the nearest one`() throws {
+    @Test func `a name in two networks stands for the address in the one that is not internal`() throws {
         #expect(try Self.addresses("web", from: "10.0.1.11") == ["10.0.1.2"])
-        #expect(try Self.addresses("web", from: "10.0.2.11") == ["10.0.2.2"])
-        #expect(try Self.addresses("web.front", from: "10.0.2.11") == ["10.0.1.2"])
+        #expect(try Self.addresses("web", from: "10.0.2.11") == ["10.0.1.2"])
+        #expect(try Self.addresses("web.back", from: "10.0.1.11") == ["10.0.2.2"])
     }
 
     @Test func `names of other networks are hidden`() throws {

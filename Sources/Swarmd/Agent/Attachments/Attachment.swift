@@ -1,4 +1,5 @@
 import DockerAPI
+import IPAddresses
 import SwarmModel
 
 /// An address reservation for a standalone container of this node in an overlay network.
@@ -14,12 +15,17 @@ struct Attachment: Sendable {
     var isAssigned: Bool
     /// True if the container is also in a network that is no overlay network.
     var hasLocalNetworks = false
+    /// True if the container asks swarmd before the `EngineResolver`.
+    var relaysToEngine = false
+    /// The task of a service, if the container belongs to one.
+    var serviceTaskID: String?
 
     var containerID: String? { task.status.container?.id }
     var isReleased: Bool { task.status.state.isTerminal }
 
     /// Without the prefix length.
     var address: String? { task.networks.first?.addresses.first.map { String($0.prefix { $0 != "/" }) } }
+    var subnet: IPv4Block? { task.networks.first?.addresses.first.flatMap { IPv4Block($0) } }
     var networkID: String? { task.networks.first?.networkID }
 
     /// Returns true if the engine should have created the container by now.

@@ -92,50 +92,63 @@ extension Worker {
 
     /// Reports whether a container runs, and completes the set-up of its networks if it does.
     ///
-    /// - Parameter left: the resolver of a network that it has just left.
-    public func follow(_ container: String, left: IPv4Address? = nil) async {
+    /// - Parameter left: the subnet of a network that it has just left.
+    public func follow(_ container: String, left: IPv4Block? = nil) async {
         guard left != nil || !attachments(of: container).isEmpty, let found = try? await engine.inspect(container) else { return }
-        let own = attachments(of: container)
-        let hasLocalNetworks = found.networkSettings?.networks?.count ?? 0 > own.count { $0.address != nil }
-        for var attachment in own
-        where attachment.task.status.container?.pid != found.state.pid || attachment.hasLocalNetworks != hasLocalNetworks {
-            attachment.task.status.container?.pid = found.state.pid
+        await follow(found, left: left)
+    }
+
+    /// Adapts a container to a local network that it has joined or left.
+    ///
+    /// - Parameter name: the container's name or ID.
+    public func localNetworksChanged(of name: String) async {
+        guard let found = try? await engine.inspect(name) else { return }
+        await follow(found, left: nil)
+    }
+
+    private func follow(_ found: ContainerInspection, left: IPv4Block?) async {
+        let own = attachments(of: found.id)
+        let entry = found.config.labels?[TaskLabels.taskID].flatMap { entries[$0] }
+        let overlays = own.count { $0.address != nil } + (entry?.task.networks.count { $0.localSpec == nil } ?? 0)
+        let hasLocalNetworks = found.networkSettings?.networks?.count ?? 0 > overlays
+        let resolver = (found.host?.nameservers ?? []).isEmpty ? EngineResolver(process: found.state.pid) : nil
+        for var attachment in own {
             attachment.hasLocalNetworks = hasLocalNetworks
+            attachment.relaysToEngine = resolver != nil
+            attachment.serviceTaskID = entry?.task.id
+            attachments[attachment.task.id] = attachment
+            guard attachment.task.status.container?.pid != found.state.pid else { continue }
+            attachment.task.status.container?.pid = found.state.pid
             save(attachment)
         }
-        if isComplete { await publishNetworks() }
+        if isComplete, !own.isEmpty { await publishNetworks() }
         guard found.state.pid > 0 else { return }
-        await redirectNames(of: found, left: left)
+        if let entry, entry.task.networks.contains(where: hasNames) {
+            await entry.runner.redirectNames(of: found, isEnding: hasLocalNetworks)
+        } else {
+            await redirectNames(of: found, left: left, engine: resolver)
+        }
         correctAddresses(of: found)
     }
 
+    private func hasNames(_ place: TaskRecord.Attachment) -> Bool {
+        place.localSpec == nil && nodeNetworks.networks[place.networkID]?.isIngress != true
+    }
+
     /// Lets a container find services in networks that it has joined after its creation. See `NameRedirection`.
-    private func redirectNames(of found: ContainerInspection, left: IPv4Address?) async {
-        // The names of a task's container are those of the task.
-        guard let namespace = found.networkSettings?.namespace.nonEmpty, found.config.labels?[TaskLabels.taskID] == nil else {
-            return
-        }
+    private func redirectNames(of found: ContainerInspection, left: IPv4Block?, engine: EngineResolver?) async {
+        guard let namespace = found.networkSettings?.namespace.nonEmpty else { return }
         do {
             var endpoints: [ContainerEndpoint] = []
             for attachment in attachments(of: found.id) { endpoints += try await networks.endpoints(of: attachment.task) ?? [] }
             let redirection = NameRedirection(
                 namespace: namespace, configured: (found.host?.nameservers ?? []).compactMap { IPv4Address($0) },
-                endpoints: endpoints, left: left, upstreams: ResolverFile.remoteServers(),
-                needsEngine: (found.networkSettings?.networks ?? [:]).keys.count { $0 != "bridge" }
-                    > endpoints.count { $0.address != nil })
+                endpoints: endpoints, left: left, upstreams: ResolverFile.remoteServers(), engine: engine)
             guard left != nil || !redirection.table.isEmpty else { return }
             try await networks.redirectNames(redirection.table.isEmpty ? redirection.ended : redirection)
         } catch {
             logger.warning("a container may find no services", metadata: ["container": "\(found.id)", "error": "\(error)"])
         }
-    }
-
-    /// Returns a task's container to the engine's resolver, which alone knows the names in networks that the user connects it to.
-    public func restoreEngineNames(in container: String) async {
-        guard let found = try? await engine.inspect(container), let taskID = found.config.labels?[TaskLabels.taskID] else {
-            return
-        }
-        await entries[taskID]?.runner.redirectNames(of: found, isEnding: true)
     }
 
     /// Makes sure that other nodes can reach a running container. See `ContainerAddresses`.
@@ -181,9 +194,9 @@ extension Worker {
     ///
     /// - Returns: the IDs of the released attachments.
     public func disconnected(_ container: String, from network: String) async -> [String] {
-        let resolver = nodeNetworks.networks[network].flatMap { IPv4Address(cidr: $0.address) }
+        let subnet = attachments(of: container).first { $0.networkID == network }?.subnet
         let ids = release(container: container, from: network)
-        await follow(container, left: resolver)
+        await follow(container, left: subnet)
         return ids
     }
 
@@ -218,7 +231,7 @@ extension Worker {
         attachments.values.filter { ($0.isAssigned || $0.isReleased) && !assigned.contains($0.task.id) }.map(\.task.id)
     }
 
-    /// Disconnects containers from the engine's networks.
+    /// Disconnects containers from the engine's networks, and repairs their names.
     func disconnect(_ attachments: [Attachment]) async {
         do {
             let networks = Dictionary(try await engine.swarmNetworks().map { ($0.network, $0.id) }) { first, _ in first }
@@ -227,6 +240,7 @@ extension Worker {
                     continue
                 }
                 try await engine.disconnect(container, from: network)
+                await follow(container, left: attachment.subnet)
             }
         } catch {
             logger.warning("cannot disconnect container from its network", metadata: ["error": "\(error)"])
@@ -293,8 +307,9 @@ extension Worker {
                     continue
                 }
                 // The container was disconnected through the engine itself.
-                if container.state == "running", !attachment.isHeld(by: container) { release(id) }
-                await follow(containerID)
+                let hasLeft = container.state == "running" && !attachment.isHeld(by: container)
+                if hasLeft { release(id) }
+                await follow(containerID, left: hasLeft ? attachment.subnet : nil)
             } else if let container = containers.first(where: {
                 attachment.isHeld(by: $0) && !isAttached($0.id, like: attachment)
             }) {

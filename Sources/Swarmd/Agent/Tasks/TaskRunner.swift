@@ -268,6 +268,8 @@ extension TaskRunner {
     }
 
     /// Keeps the engine from answering with addresses in the ingress network. See `NameRedirection`.
+    ///
+    /// - Parameter isEnding: true if the container is now in a local network, whose names only the engine knows.
     func redirectNames(of found: ContainerInspection, isEnding: Bool = false) async {
         guard found.state.pid > 0, task.networks.count > 1, let namespace = found.networkSettings?.namespace.nonEmpty else {
             return

@@ -193,7 +193,8 @@ public actor Worker {
         }
         for (id, attachment) in attachments {
             let key = NodeNetworks.Key(attachment.networkID ?? "", id)
-            networks.endpoints[key]?.containerID = attachment.containerID
+            networks.endpoints[key]?.containerID = attachment.serviceTaskID ?? attachment.containerID
+            networks.endpoints[key]?.relaysToEngine = attachment.relaysToEngine
             networks.endpoints[key]?.hasLocalNetworks = attachment.hasLocalNetworks
         }
         return networks
@@ -376,8 +377,9 @@ extension Worker {
             logger.warning("cannot remove task containers", metadata: ["error": "\(error)"])
         }
         // Disconnect standalone containers first, because a network in use cannot be removed.
-        await disconnect(Array(attachments.values))
+        let former = Array(attachments.values)
         attachments = [:]
+        await disconnect(former)
         await networks.removeAll()
     }
 }

@@ -184,13 +184,15 @@ struct ContainerNetworks: Sendable {
         where NetworkLookup.isName(network) && !["default", "bridge", "host", "none"].contains(network) {
             // Asks only the engine, so that containers start without a manager.
             if let local = try await lookup.local(network), local.swarmID.map(attached.contains) ?? true { continue }
+            let owner = try await owner(of: network)
+            guard owner != .engine else { continue }
             func connect(at address: String?) async throws {
                 let endpoint = JSONValue.object([
                     ("IPAMConfig", .object([("IPv4Address", .string(address ?? ""))])),
                     ("Aliases", .array((former?.aliases ?? []).map(JSONValue.string))),
                 ])
                 let request = JSONValue.object([("Container", .string(container.id)), ("EndpointConfig", endpoint)])
-                _ = try await self.connect(to: network, ByteBuffer(string: request.text))
+                _ = try await self.connect(container, to: network, of: owner, ByteBuffer(string: request.text))
             }
             // The new network may have another subnet.
             do { try await connect(at: former?.requested?.address) } catch let error as APIError where error.status == 400 {
@@ -203,16 +205,17 @@ struct ContainerNetworks: Sendable {
     func connect(to network: String, _ body: ByteBuffer) async throws -> Response? {
         guard let container = Self.container(in: body) else { return nil }
         let owner = try await owner(of: network)
+        guard owner != .engine else { return try await forward("connect", of: container, network: network, body) }
         let found = try await inspect(container)
-        guard let existing = found.container else { return owner == .engine ? nil : found.response }
-        var response = owner == .engine ? nil : try await connect(existing, to: network, of: owner, body)
-        guard existing.isTask else { return response }
-        if response == nil {
-            let local = try await engine.post(lookup.prefix + "/networks/\(PercentEncoding.encode(network))/connect", body: body)
-            response = .json(local.body, status: local.status)
-        }
-        if response?.status == 200 { await backend.connected(taskContainer: existing.id) }
-        return response
+        guard let existing = found.container else { return found.response }
+        return try await connect(existing, to: network, of: owner, body)
+    }
+
+    /// Lets the engine connect or disconnect a container in a network of its own.
+    private func forward(_ verb: String, of container: String, network: String, _ body: ByteBuffer) async throws -> Response {
+        let response = try await engine.post(lookup.prefix + "/networks/\(PercentEncoding.encode(network))/\(verb)", body: body)
+        if response.status == 200 { await backend.localNetworksChanged(of: PercentEncoding.encode(container)) }
+        return .json(response.body, status: response.status)
     }
 
     /// - Returns: Nil if the swarm has no such network.
@@ -244,7 +247,10 @@ struct ContainerNetworks: Sendable {
 
     /// - Returns: Nil if only the engine is responsible.
     func disconnect(from network: String, _ body: ByteBuffer) async throws -> Response? {
-        guard let container = Self.container(in: body), let global = try await lookup.find(network) else { return nil }
+        guard let container = Self.container(in: body) else { return nil }
+        guard let global = try await lookup.find(network) else {
+            return try await forward("disconnect", of: container, network: network, body)
+        }
         let existing = try await inspect(container).container
         let response = try await engine.post(lookup.prefix + "/networks/\(global.name)/disconnect", body: body)
         if response.status == 200, let existing { await backend.release(container: existing.id, from: global.id) }

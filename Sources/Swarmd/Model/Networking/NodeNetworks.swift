@@ -146,10 +146,13 @@ public struct EndpointAssignment: Codable, Sendable, Equatable {
     /// True if the endpoint can receive traffic: the task is running and healthy, is not about to stop, and its node is
     /// available.
     public var isReady: Bool
-    /// The ID of a standalone container, which has a task for each of its networks. Only its own node sets it.
+    /// The ID of a standalone container, which has a task for each of its networks, or that of the task whose container
+    /// the user has connected. Only its own node sets it.
     public var containerID: String?
     /// True if the container is also in a network of the engine, which may be its way out. Only its own node sets it.
     public var hasLocalNetworks: Bool?
+    /// True if the engine's resolver in the container gets the names that the swarm lacks. Only its own node sets it.
+    public var relaysToEngine: Bool?
 
     /// The same for all endpoints of a container on this node.
     public var owner: String { containerID ?? taskID }

@@ -185,7 +185,7 @@ actor FakeBackend: SwarmBackend, SwarmControl {
         return container == "attached" ? "ddd4" : nil
     }
     func started(_ container: String) { calls.append("started \(container)") }
-    func connected(taskContainer id: String) {}
+    func localNetworksChanged(of container: String) {}
 
     func logs(_ selection: LogSelection, deliver: @escaping @Sendable ([LogLine]) async throws -> Void) async throws {
         try note("logs \(selection.source) \(selection.follows) \(selection.output) \(selection.errors) \(selection.tail ?? -1)")

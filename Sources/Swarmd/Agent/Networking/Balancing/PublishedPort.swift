@@ -1,4 +1,5 @@
 import DockerAPI
+import IPAddresses
 import SwarmModel
 
 /// A port of the routing mesh, open on every node.
@@ -33,5 +34,14 @@ extension PublishedPort {
             ports.formUnion(service.ports.compactMap(PublishedPort.init))
         }
         return ports
+    }
+
+    /// Returns the addresses at which programs of this node use the port, or none if one uses it at every address.
+    ///
+    /// Many hosts have a DNS server at a single address, such as systemd-resolved at 127.0.0.53.
+    func boundAddresses() -> Set<IPv4Address> {
+        let addresses = Set(ListeningSocket.all(transport).filter { $0.port == number }.map(\.address))
+        // 0.0.0.0 stands for all addresses.
+        return addresses.contains(IPv4Address(0)) ? [] : addresses
     }
 }

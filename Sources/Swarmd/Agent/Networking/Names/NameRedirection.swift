@@ -4,11 +4,10 @@ import SwarmModel
 
 /// Directs the DNS queries of a running container to the server that it needs.
 ///
-/// The engine cannot change a container's servers. Its resolver asks them from the container's network namespace, so a rule there
-/// changes the destination. Since version 28, it asks the node's servers from the node's namespace. So a container that needs no names of
-/// the engine bypasses that resolver.
+/// The engine cannot change a container's servers. Its resolver asks those of `--dns` from the container's network namespace, so a rule
+/// there changes the destination. It may ask the node's servers from the node's namespace, where no rule can tell containers apart. A
+/// container without `--dns` therefore asks swarmd first, which relays other names to the `EngineResolver`.
 public struct NameRedirection: Sendable, Equatable {
-    private static let engineResolver: FilterText = "127.0.0.11"
     /// Keeps neighbours from the loopback interface, which `route_localnet` would open to them (as in CVE-2020-8558).
     private static let loopbackGuard = Chain(
         "loopback", hook: "filter hook prerouting priority raw",
@@ -22,23 +21,21 @@ public struct NameRedirection: Sendable, Equatable {
     /// - Parameters:
     ///   - configured: the container's DNS servers; empty if it uses the node's.
     ///   - endpoints: its addresses in swarm networks.
-    ///   - left: the resolver of a network that it has just left.
+    ///   - left: the subnet of a network that it has just left.
     ///   - upstreams: the node's DNS servers.
-    ///   - needsEngine: true if the container is in a local network with names.
+    ///   - engine: the resolver to relay to, if the container has no DNS servers.
     init(
-        namespace: String, configured: [IPv4Address], endpoints: [ContainerEndpoint], left: IPv4Address?,
-        upstreams: [IPv4Address],
-        needsEngine: Bool
+        namespace: String, configured: [IPv4Address], endpoints: [ContainerEndpoint], left: IPv4Block?,
+        upstreams: [IPv4Address], engine: EngineResolver?
     ) {
         self.namespace = namespace
-        guard !endpoints.contains(where: { $0.resolver.map(configured.contains) == true }) else { return }
-        let resolver = endpoints.lazy.compactMap(\.resolver).first
-        let hasLostServer = left.map(configured.contains) == true
-        bypassesEngine = resolver != nil && configured.isEmpty && !needsEngine
-        let servers: [FilterText] =
-            bypassesEngine ? [Self.engineResolver] : (configured.isEmpty ? upstreams : configured).map { "\($0)" }
-        guard let target = resolver ?? (hasLostServer ? upstreams.first : nil), !servers.isEmpty else { return }
-        redirect(servers, to: target)
+        let resolvers = endpoints.compactMap(\.resolver)
+        guard !resolvers.contains(where: configured.contains) else { return }
+        let hasLostServer = configured.contains { left?.contains($0) == true }
+        guard let target = resolvers.first ?? (hasLostServer ? upstreams.first : nil) else { return }
+        bypassesEngine = configured.isEmpty
+        redirect(bypassesEngine ? [EngineResolver.address] : configured, to: target)
+        if let engine { table.chains.append(engine.relayChain(from: resolvers)) }
     }
 
     /// Bypasses the engine for a task that is in the ingress network and in other overlay networks. Returns nil for other tasks.
@@ -51,7 +48,7 @@ public struct NameRedirection: Sendable, Equatable {
         else { return nil }
         self.namespace = namespace
         bypassesEngine = true
-        redirect([Self.engineResolver], to: resolver)
+        redirect([EngineResolver.address], to: resolver)
     }
 
     /// The rules that remain once queries go to the engine again. `route_localnet` stays on, so its guard does, too.
@@ -61,7 +58,8 @@ public struct NameRedirection: Sendable, Equatable {
         return ended
     }
 
-    private mutating func redirect(_ servers: [FilterText], to target: IPv4Address) {
+    private mutating func redirect(_ addresses: [IPv4Address], to target: IPv4Address) {
+        let servers: [FilterText] = addresses.map { "\($0)" }
         let query: FilterText = "meta l4proto { tcp, udp } th dport 53"
         table.chains = [
             Chain(

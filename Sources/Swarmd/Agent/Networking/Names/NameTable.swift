@@ -19,10 +19,10 @@ public struct NameTable: NameSource {
     private var clients: [IPv4Address: Client] = [:]
 
     private struct Client {
-        /// Indices into `zones`, beginning with the network of the address.
+        /// Indices into `zones`, in their order.
         var zones: [Int]
         var isInternal: Bool
-        /// The task's own DNS servers; nil if it has no valid ones.
+        /// The container's own DNS servers; nil if it has no valid ones.
         var upstreams: [SocketAddress]?
     }
 
@@ -30,7 +30,9 @@ public struct NameTable: NameSource {
     public init(_ networks: NodeNetworks, nodeID: String, upstreams: [SocketAddress] = []) {
         self.upstreams = upstreams
         var indices: [String: Int] = [:]
-        for network in networks.networks.values.sorted(by: { $0.name < $1.name }) where !network.isIngress {
+        // The order in which Docker searches the networks of a container.
+        let ordered = networks.networks.values.sorted { $0.isInternal == $1.isInternal ? $0.name < $1.name : $1.isInternal }
+        for network in ordered where !network.isIngress {
             indices[network.id] = zones.count
             zones.append(NameZone(network))
         }
@@ -52,13 +54,12 @@ public struct NameTable: NameSource {
             let servers = (endpoints.lazy.compactMap(\.nameservers).first ?? []).compactMap(ResolverFile.server)
             let all = endpoints.compactMap { indices[$0.networkID] }.sorted()
             for endpoint in endpoints {
-                guard let own = indices[endpoint.networkID],
+                guard indices[endpoint.networkID] != nil,
                     let address = endpoint.addresses.first.flatMap(IPv4Address.init(cidr:)),
                     clients[address] == nil || !endpoint.isIdle
                 else { continue }
-                clients[address] = Client(
-                    zones: [own] + all.filter { $0 != own }, isInternal: isInternal,
-                    upstreams: servers.isEmpty ? nil : servers)
+                let engine = endpoint.relaysToEngine == true ? EngineResolver.relay(at: address) : nil
+                clients[address] = Client(zones: all, isInternal: isInternal, upstreams: engine.map { [$0] } ?? servers.nonEmpty)
             }
         }
     }

@@ -247,7 +247,6 @@ public struct Orchestrator {
             changes.append(.update(attached))
         } catch {
             scheduler.removeTask(task.id)
-            if let old = tasks[task.id] { scheduler.put(old) }
             markPending(task.id, error.reason, now: now, &changes)
         }
     }

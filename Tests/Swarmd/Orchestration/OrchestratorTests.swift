@@ -284,6 +284,32 @@ struct Harness {
         #expect(harness.wanted().isEmpty)
     }
 
+    @Test(arguments: [ServiceMode(global: .init()), ServiceMode(globalJob: .init())])
+    func `a global service says why a node cannot run it`(mode: ServiceMode) {
+        let placement = Placement(platforms: [SwarmNode.Platform(architecture: "x86_64", os: "windows")])
+        let harness = Harness(Fixture.service("agent", mode, TaskSpec(placement: placement)), nodes: ["a"])
+        #expect(harness.tasks.values.map(\.status.error) == ["no suitable node (unsupported platform on 1 node)"])
+    }
+
+    @Test func `a global task that does not fit its node reserves nothing`() {
+        var harness = Harness(Fixture.service("huge", ServiceMode(global: .init()), Self.reserving(cpus: 99)), nodes: ["a"])
+        harness.orchestrator.put(Fixture.service("web", Fixture.replicated(1), Self.reserving(cpus: 1)))
+        harness.decide()
+        #expect(harness.tasks.values.filter { $0.status.state == .assigned }.map(\.serviceID) == ["web"])
+    }
+
+    @Test func `a node that has shrunk still takes tasks without reservations`() {
+        var harness = Harness(Fixture.service("large", Fixture.replicated(1), Self.reserving(cpus: 4)), nodes: ["a"])
+        harness.orchestrator.put(Fixture.node("a", cpus: 2))
+        harness.orchestrator.put(Fixture.service("web"))
+        harness.decide()
+        #expect(harness.tasks.values.map(\.status.state) == [.assigned, .assigned])
+    }
+
+    private static func reserving(cpus: Int64) -> TaskSpec {
+        TaskSpec(resources: ResourceRequirements(reservations: .init(nanoCPUs: cpus * 1_000_000_000)))
+    }
+
     @Test func `a task obeys the present constraints of its service, unless its node is paused`() throws {
         let placement = Placement(constraints: ["node.labels.old==1"])
         var harness = Harness(Fixture.service("db", Fixture.replicated(1), TaskSpec(placement: placement)), nodes: [])

@@ -215,8 +215,10 @@ extension Plan {
 /// Global services run one task on every suitable node.
 extension Plan {
     /// Returns true if the node should run a task. A paused node keeps its task.
+    ///
+    /// A node that lacks a plugin or has another platform gets a task, too. It stays pending, and tells the user why.
     private func isSuitable(_ node: Node, for requirements: TaskRequirements) -> Bool {
-        node.keepsTasks && requirements.mismatch(with: node) == nil
+        node.keepsTasks && requirements.constraintsAllow(node)
     }
 
     private mutating func reconcileGlobal() {
@@ -268,7 +270,7 @@ extension Plan {
         let present = slots
         for node in nodes.values.sorted(by: { $0.id < $1.id })
         where node.state == .ready && node.spec.availability == Availability.active.rawValue
-            && requirements.mismatch(with: node) == nil
+            && requirements.constraintsAllow(node)
         {
             let members = present[.node(node.id)] ?? []
             guard !members.contains(where: { $0.jobIteration == service.jobIteration }) else { continue }
@@ -287,8 +289,8 @@ extension Plan {
         guard service.spec.taskTemplate.placement?.constraints?.isEmpty == false else { return }
         let present = TaskRequirements(service)
         for task in tasks.values.sorted(by: { $0.id < $1.id }) where isWanted(task) && !task.status.state.isTerminal {
-            guard let node = task.nodeID.flatMap({ nodes[$0] }), !node.isPaused, present.mismatch(with: node) == .constraints,
-                TaskRequirements(task).mismatch(with: node) == .constraints
+            guard let node = task.nodeID.flatMap({ nodes[$0] }), !node.isPaused, !present.constraintsAllow(node),
+                !TaskRequirements(task).constraintsAllow(node)
             else { continue }
             reject(
                 task, message: "task rejected by constraint enforcer", error: "assigned node no longer meets constraints")

@@ -123,7 +123,7 @@ extension Plan {
             guard wanted.isEmpty else { return node?.isPaused ?? false ? nil : wanted }
             guard isFinished(members) else { return nil }
             if last.slot == nil {
-                guard let node, node.acceptsTasks, TaskRequirements(service).mismatch(with: node) == nil else { return nil }
+                guard let node, node.acceptsTasks, TaskRequirements(service).constraintsAllow(node) else { return nil }
             }
             return [last]
         }

@@ -38,8 +38,9 @@ struct Resources: Sendable, Equatable {
         }
     }
 
+    /// Returns true if the request fits. A node that has shrunk below its reservations has nothing free, but not less.
     func covers(_ request: Resources) -> Bool {
-        nanoCPUs >= request.nanoCPUs && memoryBytes >= request.memoryBytes
+        max(nanoCPUs, 0) >= request.nanoCPUs && max(memoryBytes, 0) >= request.memoryBytes
             && request.generic.allSatisfy { kind, wanted in (generic[kind]?.total ?? 0) >= wanted.total }
     }
 

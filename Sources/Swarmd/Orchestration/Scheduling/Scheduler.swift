@@ -33,9 +33,9 @@ public struct Scheduler: Sendable {
         if index < nodes.count { indices[nodes[index].node.id] = index }
     }
 
-    /// Adds or updates a task that has a node.
+    /// Adds or updates a task that has a node. A global task has one from the start, but uses nothing there until it is confirmed.
     public mutating func put(_ task: TaskRecord) {
-        guard let node = task.nodeID else { return }
+        guard let node = task.nodeID, task.status.state >= .assigned else { return }
         nodeByTask[task.id] = node
         if let index = indices[node] { nodes[index].put(task) }
     }
@@ -102,9 +102,7 @@ public struct Scheduler: Sendable {
             return .impossible(task: task.id, reason: Self.explain([:]))
         }
         let requirements = TaskRequirements(task)
-        nodes[index].remove(task.id)
         if let reason = requirements.rejection(by: nodes[index]) {
-            nodes[index].put(task)
             return .impossible(task: task.id, reason: Self.explain([reason: 1]))
         }
         var task = task

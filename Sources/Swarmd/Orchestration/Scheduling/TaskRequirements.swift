@@ -84,9 +84,11 @@ struct TaskRequirements: Sendable {
         return mismatch(with: load.node) ?? shortage(on: load)
     }
 
+    func constraintsAllow(_ node: Node) -> Bool { areConstraintsValid && constraints.allSatisfy { $0.holds(for: node) } }
+
     /// Checks the requirements that do not depend on the node's load.
     func mismatch(with node: Node) -> RejectionReason? {
-        guard areConstraintsValid, constraints.allSatisfy({ $0.holds(for: node) }) else { return .constraints }
+        guard constraintsAllow(node) else { return .constraints }
         guard platforms.isEmpty || platforms.contains(where: { matches($0, node.description.platform) }) else { return .platform }
         // Nodes that report no plugins are accepted.
         if !plugins.isEmpty, let present = node.description.engine?.plugins, !present.isEmpty {

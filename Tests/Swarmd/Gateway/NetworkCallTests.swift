@@ -344,6 +344,7 @@ struct NetworkCallTests {
         #expect(twice.calls.last == "release a1")
         let stranger = try await Self.ask("POST", "/networks/open/connect", #"{"Container":"none"}"#)
         #expect(stranger.status == 404 && !stranger.calls.contains { $0.hasPrefix("attach") }, "\(stranger)")
+        #expect(try await Self.ask("POST", "/networks/front/connect", #"{"Container":"none"}"#).status == 404)
         for verb in ["connect", "disconnect"] {
             let engines = try await Self.ask("POST", "/networks/mine/\(verb)", #"{ "Container":"box"}"#)
             #expect(engines.text.contains("POST /networks/mine/\(verb)") && engines.text.contains(#"{ "Container":"box"}"#))

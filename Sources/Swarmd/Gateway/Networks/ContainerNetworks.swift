@@ -204,10 +204,10 @@ struct ContainerNetworks: Sendable {
     /// - Returns: Nil if only the engine is responsible.
     func connect(to network: String, _ body: ByteBuffer) async throws -> Response? {
         guard let container = Self.container(in: body) else { return nil }
-        let owner = try await owner(of: network)
-        guard owner != .engine else { return try await forward("connect", of: container, network: network, body) }
         let found = try await inspect(container)
         guard let existing = found.container else { return found.response }
+        let owner = try await owner(of: network)
+        guard owner != .engine else { return try await forward("connect", of: container, network: network, body) }
         return try await connect(existing, to: network, of: owner, body)
     }
 

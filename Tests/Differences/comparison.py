@@ -22,6 +22,8 @@ DOCUMENT = HERE.parent.parent / "docs/swarmd/differences.md"
 PATIENCE = 7
 # The seconds after which swarms are compared although they are not quiet.
 LIMIT = 40
+# The same while tasks wait for their predecessors. In each slot, Docker may wait a minute for one that has never started.
+WAITING_LIMIT = 200
 
 
 @dataclass(frozen=True)
@@ -80,7 +82,7 @@ class Comparison:
                     yield count, difference
             if not after or (any(difference.parts_swarms for difference in differences) and not self._reunite(step)):
                 return
-            # After an update that is stuck, or with tasks that keep failing, chance decides what the next step finds.
+            # After an update that is stuck, chance decides what the next step finds.
             if not all(observation.is_quiet for observation in after):
                 return
             before = after
@@ -112,6 +114,14 @@ class Comparison:
             now = time.monotonic()
             try:
                 seen = self._both(lambda swarm: Observation(swarm, since))
+                failures = [observation.failures(before[side].tasks if before else ()) for side, observation in enumerate(seen)]
+                if all(failures) or (any(failures) and now > start + limit):
+                    # Such swarms never become quiet, and only the errors do not depend on the instant.
+                    return (), compare(*failures)
+                if any(failures):
+                    continue
+                if any(observation.has_waiting_tasks for observation in seen):
+                    limit = max(limit, min(now - start + 2 * patience, WAITING_LIMIT))
                 facts = [dict(observation.facts) for observation in seen]
                 if facts != last or not all(observation.is_quiet for observation in seen):
                     last, changed = facts, now

@@ -5,6 +5,7 @@ import json
 import re
 import time
 from collections import Counter, defaultdict
+from collections.abc import Container
 from typing import Any
 from urllib.parse import quote
 
@@ -18,7 +19,7 @@ TIMES = {"CreatedAt", "UpdatedAt", "Created", "StartedAt", "CompletedAt", "LastE
 LOCAL_DRIVERS = {"bridge", "macvlan", "ipvlan"}
 SETTLED = {"pending", "running", "complete", "shutdown", "failed", "rejected", "orphaned"}
 ANONYMOUS = [
-    (re.compile(r"\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b"), "<hex>"),
+    (re.compile(r"\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b|\b0x[0-9a-f]+"), "<hex>"),
     (re.compile(r"\b[0-9a-z]{25}\b"), "<id>"),
     (re.compile(r"\bnode-\d\b"), "<machine>"),
     # The error names the user with the lowest ID.
@@ -75,6 +76,23 @@ class Observation:
         )
 
     @property
+    def has_waiting_tasks(self) -> bool:
+        """True if a task waits for its predecessor to stop."""
+        return any(task["DesiredState"] == "ready" for task in self._tasks)
+
+    def failures(self, known: Container[str]) -> Facts:
+        """Returns the errors of each slot in which two tasks have failed, not counting the known ones."""
+        slots = defaultdict(list)
+        for task in self._tasks:
+            if task["ID"] not in known and task["Status"]["State"] in ("failed", "rejected"):
+                slots[self._names.get(task["ServiceID"]), task.get("Slot") or task.get("NodeID")].append(task["Status"])
+        return {
+            f"failing tasks {service}": {self.normalized(f"{status['State']}: {status.get('Err')}") for status in statuses}
+            for (service, _), statuses in slots.items()
+            if len(statuses) > 1
+        }
+
+    @property
     def tasks(self) -> dict[str, str]:
         """The name of each task's service, by the task's ID."""
         return {task["ID"]: self._names[task["ServiceID"]] for task in self._tasks if task["ServiceID"] in self._names}
@@ -113,7 +131,9 @@ class Observation:
         for service in self._services:
             name = service["Spec"]["Name"]
             places = service["Endpoint"].get("VirtualIPs", [])
-            self._add(f"service {name}", service | {"Endpoint": service["Endpoint"] | {"VirtualIPs": [p for p in places if "Addr" in p]}})
+            endpoint = service["Endpoint"] | {"VirtualIPs": [place for place in places if "Addr" in place]}
+            self._add(f"service {name}", service | {"Endpoint": None})
+            self._add(f"service {name} {'' if endpoint['VirtualIPs'] or endpoint.get('Ports') else 'empty '}Endpoint", endpoint, ".")
             self._add(f"service {name} VirtualIPs without address", [place["NetworkID"] for place in places if "Addr" not in place])
             tasks = [task for task in self._tasks if task["ServiceID"] == service["ID"]]
             current = [task for task in tasks if task["DesiredState"] in ("running", "complete")]
@@ -141,7 +161,9 @@ class Observation:
             for network, endpoint in container["NetworkSettings"]["Networks"].items():
                 # Only a running container is sure to be in the network that has this ID now.
                 is_in_swarm = any(known["Name"] == network and known["Scope"] == "swarm" for known in self._networks)
-                keys = ("NetworkID", "IPAddress", "IPPrefixLen") if is_in_swarm and container["State"]["Running"] else ()
+                keys = ["NetworkID", "IPAddress"] if is_in_swarm and container["State"]["Running"] else []
+                # The engines' pools have subnets of two sizes.
+                keys += ["IPPrefixLen"] if keys and self._is_overlay(network) else []
                 self._add(f"container {name} Networks.{network}", {"Listed": True} | {key: endpoint[key] for key in keys}, ".")
 
     def _add_events(self, since: float) -> None:

@@ -20,7 +20,7 @@ VALUES: dict[str, list[str]] = {
     "env": ["A=1", "B=two words", "T={{.Service.Name}}", "E=", "W={{.Nothing}}"],
     "gateway": ["10.9.1.254"],
     "generic-resource": ["gpu=1"],
-    "group": ["100", "7"],
+    "group": ["100", "7", "audio"],
     "host": ["one:10.9.9.1", "two:10.9.9.2"],
     "hostname": ["box", "box.example.test"],
     "ip": ["10.9.1.50", "10.9.2.50"],

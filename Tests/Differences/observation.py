@@ -137,6 +137,10 @@ class Observation:
             self._add(f"service {name} VirtualIPs without address", [place["NetworkID"] for place in places if "Addr" not in place])
             tasks = [task for task in self._tasks if task["ServiceID"] == service["ID"]]
             current = [task for task in tasks if task["DesiredState"] in ("running", "complete")]
+            if "GlobalJob" in service["Spec"]["Mode"]:
+                latest = [task for task in current if task["JobIteration"] == service["JobStatus"]["JobIteration"]]
+                self._add(f"former runs of the global job {name}", len(current) - len(latest))
+                current = latest
             self._add(f"tasks {name}", Counter(task["Status"]["State"] for task in current))
             origin = " with the deprecated field" if service["Spec"].get("Networks") else ""
             for task in current:
@@ -156,6 +160,9 @@ class Observation:
     def _add_containers(self) -> None:
         for _, container in self._containers:
             name = owner(container)
+            if not self.is_quiet:
+                # The name contains the slot, and Docker updates slots in random order.
+                container["Config"]["Labels"].pop("com.docker.swarm.task.name", None)
             self._add(f"container {name}", {key: container[key] for key in ("Config", "HostConfig", "Mounts")})
             self._add(f"container {name} Running", container["State"]["Running"])
             for network, endpoint in container["NetworkSettings"]["Networks"].items():

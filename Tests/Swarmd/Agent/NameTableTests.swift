@@ -50,8 +50,8 @@ import Testing
     }
 
     /// Returns the sorted addresses of an answer, or a description if it has none.
-    private static func addresses(_ name: String, from asker: String) throws -> [String] {
-        switch try ask(name, from: asker) {
+    private static func addresses(_ name: String, from asker: String, _ table: NameTable? = nil) throws -> [String] {
+        switch try ask(name, from: asker, table) {
         case .records(let records):
             records.map { record in
                 guard case .a(let address) = record.data, record.timeToLive <= 5 else { return "\(record)" }
@@ -174,6 +174,15 @@ import Testing
             return
         }
         #expect(named.map(\.data) == [.a(IPv4Address(0x0A00_0114))])
+    }
+
+    @Test(arguments: [("down", ["10.0.1.40"]), ("www", ["10.0.1.2", "10.0.1.40"])])
+    func `a standalone container may share a name with a service`(name: String, expected: [String]) throws {
+        var networks = Self.networks
+        networks.endpoints[.init("front", "c1")] = EndpointAssignment(
+            networkID: "front", taskID: "c1", taskName: "down", serviceID: "", serviceName: "", aliases: ["down", "www"],
+            addresses: ["10.0.1.40/24"], nodeID: "n2", isReady: true)
+        #expect(try Self.addresses(name, from: "10.0.1.11", NameTable(networks, nodeID: "n1")) == expected)
     }
 
     @Test func `a container's name takes precedence over another one's hostname`() throws {

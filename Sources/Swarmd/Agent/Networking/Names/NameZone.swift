@@ -13,6 +13,8 @@ struct NameZone: Sendable {
     private let subnet: IPv4Block?
     private var services: [Service] = []
     private var names: [String: Entry] = [:]
+    /// The running standalone containers that share a name with services.
+    private var sharing: [String: [IPv4Address]] = [:]
     /// The name of the container or service at each address.
     private var owners: [IPv4Address: String] = [:]
 
@@ -64,6 +66,10 @@ struct NameZone: Sendable {
         }
         if endpoint.isReady, let service { services[Int(service)].ready.append(address) }
         for alias in endpoint.aliases { add(address, isReady: endpoint.isReady, as: alias) }
+        guard endpoint.serviceID.isEmpty else { return }
+        for key in Set([key] + endpoint.aliases.map(\.nameKey)) where names[key].map(Self.indices)?.isEmpty == false {
+            sharing[key, default: []].append(address)
+        }
     }
 
     /// If services share an alias, it stands for all of them.
@@ -97,7 +103,7 @@ struct NameZone: Sendable {
             return switch entry {
             case .container(let address): [address]
             case .tasks(let addresses): addresses
-            case .service, .services: Self.indices(of: entry).flatMap { services[Int($0)].addresses }
+            case .service, .services: Self.indices(of: entry).flatMap { services[Int($0)].addresses } + sharing[key, default: []]
             }
         }
         guard key.utf8.starts(with: Self.tasks.utf8), let entry = names[String(key.dropFirst(Self.tasks.utf8.count))] else {

@@ -238,11 +238,13 @@ robustness: export SWARMLAB_MINUTES = $(MINUTES)
 robustness: export SWARMLAB_SEED = $(SEED)
 robustness: test-node ## test swarmd with random clients and faults: MINUTES=60 sets the time, SEED=17 repeats a run's choices
 
+# CONTROL=1 compares Docker with itself.
+CONTROL =
 SEARCH = api=$$(scripts/build/api-specification) && SWARMLAB_SWARMD=$(TESTED)/swarmd $(AS_ROOT) scripts/nodes-bed \
 	Tests/Differences/search.py --specification "$$api"
 
 differences: test-build ## search for differences from Docker's Swarm mode: MINUTES=60 sets the time, SEEDS='3 17' repeats sequences
-	$(SEARCH) --minutes $(MINUTES) $(SEEDS)
+	$(SEARCH) --minutes $(MINUTES) $(if $(CONTROL),--control) $(SEEDS)
 
 differences-vm: test-build ## the same on virtual machines, for published ports and virtual addresses
 	$(SEARCH) --machines --shrink 0 --minutes $(MINUTES) $(SEEDS)

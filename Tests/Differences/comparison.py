@@ -107,7 +107,8 @@ class Comparison:
     ) -> tuple[tuple[Observation, ...], list[Difference]]:
         """Waits until both swarms are quiet and alike, or have been different for long enough."""
         start = changed = time.monotonic()
-        patience, limit = PATIENCE * self._swarms[0].slowness, LIMIT * self._swarms[0].slowness
+        patience = PATIENCE * self._swarms[0].slowness
+        limit: float = LIMIT * self._swarms[0].slowness
         last: list[Facts] = []
         while True:
             time.sleep(0.25)

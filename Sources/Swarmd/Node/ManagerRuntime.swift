@@ -94,10 +94,10 @@ struct ManagerRuntime: Sendable {
         defer { recovery.cancel() }
         do {
             try await process.start()
-            try await process.waitUntilReady(within: limit)
+            let status = try await process.waitUntilReady(within: limit)
             let store = SealedStore(EtcdStore(process.connection), sealing: dataKeys)
             let members = EtcdMembers(process.connection)
-            try await prepare(ClusterStore(store), try await members.status())
+            try await prepare(ClusterStore(store), status)
             let leadership = Leadership(
                 members: members, store: store, nodeID: nodeID, address: parts.advertise.description, logger: logger)
             let identity = try ServerIdentity(parts.credentials)

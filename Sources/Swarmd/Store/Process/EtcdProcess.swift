@@ -102,13 +102,14 @@ public actor EtcdProcess {
     /// Waits until etcd accepts requests, which requires a cluster with a leader.
     ///
     /// - Throws: `StartError` after `limit`, `Removed`, or `StoreError.closed` if etcd was stopped.
-    public func waitUntilReady(within limit: Duration) async throws {
+    @discardableResult
+    public func waitUntilReady(within limit: Duration) async throws -> StoreStatus {
         let end = ContinuousClock.now + limit
         while true {
             do {
-                _ = try await EtcdMembers(connection).status(within: min(.seconds(1), end - .now))
+                let status = try await EtcdMembers(connection).status(within: min(.seconds(1), end - .now))
                 wasReady = true
-                return
+                return status
             } catch is CancellationError {
                 throw CancellationError()
             } catch {

@@ -101,6 +101,17 @@ struct NodesRobustnessTests {
             """)
     }
 
+    /// Counts by `docker inspect`. The engine's list keeps a container's former state if a full disk kept it from saving the new one.
+    private func runningContainers(of service: String, in cluster: Cluster) async throws -> Int {
+        let list = "docker ps -aq --filter label=com.docker.swarm.service.name=\(service)"
+        var count = 0
+        for host in cluster.hosts {
+            let states = try await host.sh("\(list) | xargs -r docker container inspect -f '{{.State.Status}}'")
+            count += states.split(separator: "\n").count { $0 == "running" }
+        }
+        return count
+    }
+
     /// Expects the specified number of containers for each service, and the same lists from all managers.
     private func expectConvergence(of cluster: Cluster) async throws {
         let format = "{{.Spec.Name}} {{.Spec.Mode.Replicated.Replicas}}"
@@ -110,7 +121,7 @@ struct NodesRobustnessTests {
             let replicas = try #require(Int(words[1]))
             try await cluster.running(replicas, of: words[0])
             try await eventually("\(words[0]) has \(replicas) containers: \(hint)") {
-                try await cluster.containers(of: words[0]).count == replicas
+                try await runningContainers(of: words[0], in: cluster) == replicas
             }
         }
         for path in ["/configs", "/services", "/nodes", "/tasks"] {

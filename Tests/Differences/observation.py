@@ -31,6 +31,8 @@ ANONYMOUS = [
     # Steps choose addresses that end in 50 or 60, and the swarm all others.
     (re.compile(r"\b10\.\d+\.\d+\.\d+\b(?<!\.50)(?<!\.60)"), "<address>"),
 ]
+# Docker lists the users of a secret or config in the order of their IDs.
+USERS = re.compile(r"(?<=in use by the following services: )[\w, ]+")
 
 
 class Observation:
@@ -113,7 +115,7 @@ class Observation:
         text = self.named(text)
         for pattern, placeholder in ANONYMOUS:
             text = pattern.sub(placeholder, text)
-        return text
+        return USERS.sub(lambda users: ", ".join(sorted(users[0].split(", "))), text)
 
     def _add(self, path: str, value: Any, separator: str = " ") -> None:
         """Adds the leaves of a JSON value. Empty ones count as missing, as they do for clients in Go."""

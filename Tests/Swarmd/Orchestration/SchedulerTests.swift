@@ -88,6 +88,15 @@ import Testing
         #expect(reasons(log: "sshfs", volume: nil) == missing)
     }
 
+    @Test func `a node with two obstacles counts for the one that Swarm mode names`() {
+        var scheduler = scheduler([Fixture.node("a", cpus: 1), Fixture.node("b", cpus: 1)])
+        let template = TaskSpec(
+            resources: ResourceRequirements(reservations: .init(nanoCPUs: 2_000_000_000)),
+            placement: Placement(constraints: ["node.id==a"]))
+        let result = place(Fixture.tasks(Fixture.service("s", Fixture.replicated(1), template), 1), &scheduler)
+        #expect(result.reasons == ["no suitable node (insufficient resources on 2 nodes)"])
+    }
+
     @Test func `reserved resources are released when a task ends`() {
         var scheduler = scheduler([Fixture.node("a", cpus: 2), Fixture.node("b", cpus: 1)])
         let template = TaskSpec(

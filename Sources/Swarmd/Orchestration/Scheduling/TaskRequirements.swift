@@ -81,15 +81,14 @@ struct TaskRequirements: Sendable {
     /// Returns the first reason why the node cannot run one more task, or nil.
     func rejection(by load: NodeLoad) -> RejectionReason? {
         guard load.acceptsTasks else { return .notReady }
-        return mismatch(with: load.node) ?? shortage(on: load)
+        let shortage = shortage(on: load)
+        return shortage == .resources ? shortage : mismatch(with: load.node) ?? shortage
     }
 
     func constraintsAllow(_ node: Node) -> Bool { areConstraintsValid && constraints.allSatisfy { $0.holds(for: node) } }
 
     /// Checks the requirements that do not depend on the node's load.
     func mismatch(with node: Node) -> RejectionReason? {
-        guard constraintsAllow(node) else { return .constraints }
-        guard platforms.isEmpty || platforms.contains(where: { matches($0, node.description.platform) }) else { return .platform }
         // Nodes that report no plugins are accepted.
         if !plugins.isEmpty, let present = node.description.engine?.plugins, !present.isEmpty {
             for plugin in plugins {
@@ -98,6 +97,8 @@ struct TaskRequirements: Sendable {
                 guard present.contains(where: { $0.kind == plugin.kind && names.contains($0.name ?? "") }) else { return .plugin }
             }
         }
+        guard constraintsAllow(node) else { return .constraints }
+        guard platforms.isEmpty || platforms.contains(where: { matches($0, node.description.platform) }) else { return .platform }
         return nil
     }
 

@@ -28,6 +28,7 @@ for namespace in /run/docker/netns/[0-9]*-*; do umount "$namespace" && rm "$name
 ip -o link | grep -o 'vx-[-0-9a-z]*' | xargs -rn 1 ip link delete
 iptables -F DOCKER-USER; true
 """
+AWAIT_NETWORKS = "until docker network inspect docker_gwbridge; do sleep 0.2; done"
 
 
 class UnavailableError(Exception):
@@ -49,6 +50,7 @@ class Swarm:
     def __init__(self, first: int, *, uses_engine: bool) -> None:
         self.machines = {role: f"node-{first + index}" for index, role in enumerate(ROLES)}
         self.addresses = {role: f"10.77.0.{10 + first + index}" for index, role in enumerate(ROLES)}
+        self._uses_engine = uses_engine
         self._create(uses_engine)
         for role in ROLES:
             self.require(role, f"echo 127.0.1.1 {role} >>/etc/hosts && hostname {role} && docker pull -q busybox")
@@ -97,6 +99,14 @@ class Swarm:
 
     def reset(self) -> None:
         """Removes everything, and forms a new swarm."""
+        self._form()
+        # On a busy host, a node of Swarm mode can join without its networks, and stays so until its engine restarts.
+        if self._uses_engine and any(self.run(role, AWAIT_NETWORKS).status != 0 for role in ROLES):
+            for role in ROLES:
+                self.run(role, "docker swarm leave --force; systemctl restart docker")
+            self._form()
+
+    def _form(self) -> None:
         for role in reversed(ROLES):
             self.require(role, RESET)
         self.require("manager", f"docker swarm init --advertise-addr {self.addresses['manager']}")

@@ -222,7 +222,7 @@ class Observation:
             if self._is_overlay(network)
         }
         services = [service["Spec"]["Name"] for service in self._services]
-        names = [*services, *(f"tasks.{name}" for name in services), "db", "web", "box", "c1", "c2"]
+        names = [*services, *(f"tasks.{name}" for name in services), "db", "web", "box", "far", "c1", "c2"]
         for name, (role, container) in {owner(container): (role, container) for role, container in running}.items():
             inside = Inside(self._swarm.root(role) / "proc" / str(container["State"]["Pid"]))
             networks = container["NetworkSettings"]["Networks"]

@@ -31,6 +31,7 @@ VALUES: dict[str, list[str]] = {
     "limit-cpu": ["0.5"],
     "limit-memory": ["64m", "1m"],
     "limit-pids": ["50"],
+    "link": ["s1:far", "c1:far"],
     "log-driver": ["json-file", "local", "none"],
     "log-opt": ["max-size=1m"],
     "mode": ["global", "global", "replicated-job", "global-job"],
@@ -85,7 +86,7 @@ LEFT_OUT = {
     # The tasks would no longer stay up, or the swarm would change its shape.
     *["entrypoint", "args", "image", "role"],
     # These need files, plugins, Windows or IPv6.
-    *["env-file", "credential-spec", "ipam-driver", "aux-address", "ipv6", "ip6", "link", "link-local-ip", "driver-opt"],
+    *["env-file", "credential-spec", "ipam-driver", "aux-address", "ipv6", "ip6", "link-local-ip", "driver-opt"],
 }
 
 

@@ -175,6 +175,7 @@ class Typist:
         options: tuple[str, ...] = (f"--network {self._old(NETWORKS)}",) if self._random.random() < 0.7 else ()
         if options:
             options += self._random.choice([(), (), (f"--ip 10.9.{options[0][-1]}.50",)]) + self._maybe(0.3, "network-alias")
+            options += self._maybe(0.2, "link")
         options += self._maybe(0.3, self._one("hostname", "dns", "restart", "add-host", "dns-search"))
         return Step(role, f"docker {self._one('run -d', 'run -d', 'create')} --name {name}", options, f"busybox {shlex.join(SERVER)}")
 

@@ -1,7 +1,7 @@
 import TestRequirements
 import Testing
 
-/// The names that containers find while `docker network connect` and `disconnect` change their networks.
+/// The names that containers find while users connect, disconnect, rename and recreate them.
 @Suite(.needsHosts, .serialized)
 struct NodesAttachableNameTests {
     private static let sleeper = "--stop-signal KILL busybox sleep 1d"
@@ -46,6 +46,45 @@ struct NodesAttachableNameTests {
         for container in ["early", "plain"] { await expect(container, on: worker, finds: outside) }
         // Swarm mode forgets the names in local networks, too.
         if orchestrator == .swarmd { await expect("early", on: worker, finds: "aside") }
+    }
+
+    @Test(arguments: Orchestrator.underTest)
+    func `containers find links, and those that were renamed or copied`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
+        let (manager, worker) = (cluster[1], cluster[2])
+        try await manager.sh(
+            """
+            set -e; docker network create -d overlay --attachable shared; docker service create -d --name web --network shared whoami
+            docker run -d --name early --network shared --link web:site --link second:peer \(Self.sleeper)
+            docker run -d --name late \(Self.sleeper); docker network connect --link web:page shared late
+            """)
+        try await worker.sh(
+            """
+            set -e; docker create --name first --network shared \(Self.sleeper); docker rename first second; docker start second
+            docker run -d --name plain --network shared \(Self.sleeper)
+            docker run -d --name own --network shared --dns 10.77.0.1 \(Self.sleeper)
+            docker run -d --network shared \(Self.sleeper)
+            """)
+        let generated = try await worker.sh("docker ps -l -f is-task=false --format '{{.Names}}'")
+        await expect("early", on: manager, finds: "site", "second", "peer", generated)
+        await expect("late", on: manager, finds: "page")
+        for name in ["first", "site"] { #expect(try await !finds(name, in: "late", on: manager)) }
+        // Swarm mode 26 cannot rename a container that runs.
+        if orchestrator == .swarmd {
+            try await worker.sh("docker rename second third")
+            await expect("early", on: manager, finds: "third")
+        }
+
+        // As tools that update a container's image do.
+        let copy = ".[0] | .Config + {HostConfig, NetworkingConfig: {EndpointsConfig: .NetworkSettings.Networks}}"
+        for (name, version, servers) in [("plain", "", "[]"), ("own", "/v1.41", "[10.77.0.1]")] {
+            let body = try await worker.sh("docker inspect \(name) | jq '\(copy)' && docker rm -f \(name) >/dev/null")
+            let answer = try await worker.ask("POST", "\(version)/containers/create?name=copy-\(name)", body)
+            try #require(answer.status == 201, "\(answer.text)")
+            try await worker.sh("docker start copy-\(name)")
+            #expect(try await worker.sh("docker inspect -f '{{.HostConfig.Dns}}' copy-\(name)") == servers)
+            await expect("copy-\(name)", on: worker, finds: "early", manager.name)
+        }
     }
 
     private func finds(_ name: String, in container: String, on host: Host) async throws -> Bool {

@@ -151,7 +151,9 @@ struct NodesHabitTests {
         for host in cluster.hosts {
             try await host.sh("docker run -d --name box --network shared \(Self.sleeper)")
             #expect(try await host.sh("docker inspect -f '{{.NetworkSettings.Networks.shared.NetworkID}}' box") == id)
-            #expect(try await host.ask("GET", "/containers/json").text.contains(#""NetworkID":"\#(id)""#))
+            for path in ["/containers/json", "/system/df"] {
+                #expect(try await host.ask("GET", path).text.contains(#""NetworkID":"\#(id)""#), "\(path)")
+            }
             #expect(try await host.sh("docker ps -f name=box -f network=\(id.prefix(12)) --format '{{.Names}}'") == "box")
             let events = try await host.sh(
                 """

@@ -57,7 +57,7 @@ struct ClientSession {
             switch route {
             case .swarm(.logs(let collection, let name)):
                 guard let target, try await sendLogs(of: collection, name, request, target) else { return }
-            case .listContainers:
+            case .listContainers, .diskUsage:
                 guard let target else { return }
                 if await service.backend.availability() != "inactive" || TaskContainers.filtersTasks(target) { fallthrough }
                 guard try await forward(head, request, .engine, &engine) else { return }
@@ -188,7 +188,8 @@ struct ClientSession {
                 response = try await PredefinedNetwork.inspect(name, target, service.engine)
             case .listContainers: response = try await TaskContainers.list(target, service.engine, service.networkIDs)
             case .inspectContainer:
-                response = try await TaskContainers.inspect(request.target, service.engine, service.networkIDs)
+                response = try await TaskContainers.inspect(request.target, service.engine, service.networkIDs, service.backend)
+            case .diskUsage: response = try await TaskContainers.diskUsage(request.target, service.engine, service.networkIDs)
             case .info where former == .swarm(.listNodes): response = try await informationForNodeList(request)
             default: response = try await information(request)
             }

@@ -59,6 +59,8 @@ public protocol SwarmBackend: Sendable {
     ///
     /// - Returns: the container's ID; nil if it is in no network of the swarm.
     func checkStart(of container: String) async throws -> String?
+    /// Returns the DNS servers that a standalone container was created with; nil unless `server` is the swarm's, in their place.
+    func nameservers(of container: String, behind server: String) async -> [String]?
     /// Completes the networks of a container that has started.
     func started(_ container: String) async
     /// Completes `docker network connect` or `disconnect` with a network of the engine.

@@ -55,6 +55,10 @@ extension ClusterNode {
         await state.node?.agent.worker.attachedNetworks(of: container) ?? []
     }
 
+    public func nameservers(of container: String, behind server: String) async -> [String]? {
+        await state.node?.agent.worker.nameservers(of: container, behind: server)
+    }
+
     public func checkStart(of container: String) async throws -> String? {
         try await state.node?.agent.worker.checkStart(of: container)
     }

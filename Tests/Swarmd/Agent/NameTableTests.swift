@@ -185,6 +185,16 @@ import Testing
         #expect(try Self.addresses(name, from: "10.0.1.11", NameTable(networks, nodeID: "n1")) == expected)
     }
 
+    @Test(arguments: ["web:Site", "/web:/own/site"])
+    func `a link is a name for one container only`(link: String) throws {
+        var networks = Self.networks
+        networks.add(task: "x1", of: "x", on: "n1", in: "front", "10.0.1.31")
+        networks.endpoints[.init("front", "x1")]?.links = ["", ":", link]
+        let table = NameTable(networks, nodeID: "n1")
+        #expect(try Self.addresses("site", from: "10.0.1.31", table) == ["10.0.1.2"])
+        #expect(try Self.addresses("site", from: "10.0.1.11", table) == Self.addresses("unknown", from: "10.0.1.11", table))
+    }
+
     @Test func `a container's name takes precedence over another one's hostname`() throws {
         var networks = Self.networks
         networks.add(task: "x1", of: "x", on: "n2", in: "front", "10.0.1.31", aliases: ["Box", "box", "lone.1.l1", "web"])

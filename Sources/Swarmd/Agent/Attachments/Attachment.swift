@@ -19,6 +19,8 @@ struct Attachment: Sendable {
     var relaysToEngine = false
     /// The task of a service, if the container belongs to one.
     var serviceTaskID: String?
+    /// See `EndpointAssignment.links`.
+    var links: [String]?
 
     var containerID: String? { task.status.container?.id }
     var isReleased: Bool { task.status.state.isTerminal }
@@ -67,18 +69,8 @@ struct AttachableContainer: Decodable, Sendable {
     }
 
     private struct Settings: Decodable {
-        var networks: [String: Endpoint]?
+        var networks: [String: ContainerInspection.Endpoint]?
         enum CodingKeys: String, CodingKey { case networks = "Networks" }
-    }
-
-    private struct Endpoint: Decodable {
-        var asked: Asked?
-        enum CodingKeys: String, CodingKey { case asked = "IPAMConfig" }
-    }
-
-    private struct Asked: Decodable {
-        var address: String?
-        enum CodingKeys: String, CodingKey { case address = "IPv4Address" }
     }
 
     init(from decoder: any Decoder) throws {
@@ -87,6 +79,6 @@ struct AttachableContainer: Decodable, Sendable {
         state = try values.decodeIfPresent(String.self, forKey: .state) ?? ""
         let networks = try values.decodeIfPresent(Settings.self, forKey: .settings)?.networks ?? [:]
         self.networks = Set(networks.keys)
-        addresses = Set(networks.values.compactMap { $0.asked?.address })
+        addresses = Set(networks.values.compactMap { $0.requested?.address })
     }
 }

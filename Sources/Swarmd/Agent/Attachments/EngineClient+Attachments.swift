@@ -31,9 +31,9 @@ extension EngineClient {
         }
     }
 
-    private static let lifeEvents = ["start", "die", "destroy"]
+    private static let lifeEvents = ["start", "die", "rename", "destroy"]
 
-    /// Reports each container that has started, ended or was removed, until cancelled or until the engine closes the stream.
+    /// Reports each container that has started or ended, or was renamed or removed, until cancelled or until the stream ends.
     ///
     /// - Parameter begun: called once the engine has subscribed this client.
     func changes(

@@ -90,7 +90,13 @@ extension Worker {
     /// Returns the IDs of the networks in which a container has a reservation.
     public func attachedNetworks(of container: String) -> Set<String> { Set(attachments(of: container).compactMap(\.networkID)) }
 
-    /// Reports whether a container runs, and completes the set-up of its networks if it does.
+    /// Returns the DNS servers that a container was created with; nil unless `server` is this node's, in their place.
+    public func nameservers(of container: String, behind server: String) -> [String]? {
+        guard nodeNetworks.networks.values.contains(where: { $0.address.hasPrefix(server + "/") }) else { return nil }
+        return attachments(of: container).lazy.compactMap { $0.task.spec.container?.dns?.nameservers.nonEmpty }.first ?? []
+    }
+
+    /// Reports a container's name and whether it runs, and completes the set-up of its networks if it does.
     ///
     /// - Parameter left: the subnet of a network that it has just left.
     public func follow(_ container: String, left: IPv4Block? = nil) async {
@@ -112,12 +118,17 @@ extension Worker {
         let overlays = own.count { $0.address != nil } + (entry?.task.networks.count { $0.localSpec == nil } ?? 0)
         let hasLocalNetworks = found.networkSettings?.networks?.count ?? 0 > overlays
         let resolver = (found.host?.nameservers ?? []).isEmpty ? EngineResolver(process: found.state.pid) : nil
+        let name = found.name.map { String($0.trimmingPrefix("/")) }
         for var attachment in own {
+            attachment.links = found.endpoint(requesting: attachment.address)?.links
             attachment.hasLocalNetworks = hasLocalNetworks
             attachment.relaysToEngine = resolver != nil
             attachment.serviceTaskID = entry?.task.id
             attachments[attachment.task.id] = attachment
-            guard attachment.task.status.container?.pid != found.state.pid else { continue }
+            guard attachment.task.status.container?.pid != found.state.pid || attachment.task.containerName != name else {
+                continue
+            }
+            attachment.task.containerName = name
             attachment.task.status.container?.pid = found.state.pid
             save(attachment)
         }

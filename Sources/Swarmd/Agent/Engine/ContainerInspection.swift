@@ -1,10 +1,17 @@
 /// The used part of `GET /containers/{id}/json`.
 struct ContainerInspection: Decodable, Sendable, Equatable {
     var id: String
+    /// With a leading slash.
+    var name: String?
     var state: State
     var config: Config
     var host: Host?
     var networkSettings: NetworkSettings?
+
+    /// Returns the endpoint that has an address, or will have it once the container runs.
+    func endpoint(requesting address: String?) -> Endpoint? {
+        networkSettings?.networks?.values.first { address != nil && $0?.requested?.address == address } ?? nil
+    }
 
     struct State: Decodable, Sendable, Equatable {
         /// `created`, `running`, `paused`, `restarting`, `removing`, `exited` or `dead`.
@@ -68,14 +75,23 @@ struct ContainerInspection: Decodable, Sendable, Equatable {
         }
     }
 
-    /// Both are empty while the container does not run.
+    /// A container's place in a network. `address` and `mac` are empty while the container does not run.
     struct Endpoint: Decodable, Sendable, Equatable {
         var address: String?
         var mac: String?
+        var links: [String]?
+        var requested: Requested?
+
+        struct Requested: Decodable, Sendable, Equatable {
+            var address: String?
+            enum CodingKeys: String, CodingKey { case address = "IPv4Address" }
+        }
 
         enum CodingKeys: String, CodingKey {
             case address = "IPAddress"
             case mac = "MacAddress"
+            case links = "Links"
+            case requested = "IPAMConfig"
         }
     }
 
@@ -89,6 +105,7 @@ struct ContainerInspection: Decodable, Sendable, Equatable {
 
     enum CodingKeys: String, CodingKey {
         case id = "Id"
+        case name = "Name"
         case state = "State"
         case config = "Config"
         case host = "HostConfig"

@@ -195,6 +195,7 @@ public actor Worker {
             let key = NodeNetworks.Key(attachment.networkID ?? "", id)
             networks.endpoints[key]?.containerID = attachment.serviceTaskID ?? attachment.containerID
             networks.endpoints[key]?.relaysToEngine = attachment.relaysToEngine
+            networks.endpoints[key]?.links = attachment.links
             networks.endpoints[key]?.hasLocalNetworks = attachment.hasLocalNetworks
         }
         return networks
@@ -309,7 +310,9 @@ public actor Worker {
         let ids = unreported.prefix(limit)
         unreported.subtract(ids)
         return ids.compactMap { id in
-            (entries[id]?.task ?? attachments[id]?.task).map { TaskReport(taskID: id, status: $0.status) }
+            (entries[id]?.task ?? attachments[id]?.task).map {
+                TaskReport(taskID: id, status: $0.status, containerName: $0.containerName)
+            }
         }
     }
 }

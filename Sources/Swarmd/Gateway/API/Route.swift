@@ -22,6 +22,8 @@ enum Route: Equatable {
     case listContainers
     /// The engine, with the swarm's IDs of networks, and without the mounts that swarmd has added to a task.
     case inspectContainer
+    /// The engine, with the swarm's IDs of networks.
+    case diskUsage
 
     /// Calls of `/networks`.
     enum NetworkCall: Equatable {
@@ -92,6 +94,7 @@ enum Route: Equatable {
         case ("GET", "_ping", 0): return .ping
         case ("GET", "info", 0): return .info
         case ("GET", "events", 0): return .events
+        case ("GET", "system", 1): return rest[0] == "df" ? .diskUsage : nil
         case ("GET", "swarm", 0): return .swarm(.inspect)
         case ("GET", "swarm", 1): return rest[0] == "unlockkey" ? .swarm(.unlockKey) : nil
         case ("POST", "swarm", 1):

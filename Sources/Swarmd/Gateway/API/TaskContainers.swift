@@ -8,13 +8,26 @@ enum TaskContainers {
     private static let filter = "is-task"
     static let label = "com.docker.swarm.task.id"
 
-    /// Answers `GET /containers/{id}/json`. The files of secrets and configs are not among a task's mounts, as tools back those up.
-    static func inspect(_ target: String, _ engine: Engine, _ ids: NetworkIDs) async throws -> Response {
+    /// Answers `GET /containers/{id}/json`.
+    ///
+    /// The files of secrets and configs are not among a task's mounts, as tools back those up. A standalone container has the DNS
+    /// servers that the user has asked for, as tools compare them, or copy them to a new container.
+    static func inspect(_ target: String, _ engine: Engine, _ ids: NetworkIDs, _ backend: any SwarmBackend) async throws
+        -> Response
+    {
         var response = try await engine.get(target, within: .minutes(5))
         response.body = await ids.translated(containers: response.body)
-        guard response.status == 200, var container = try? JSONParser.parse(response.body.readableBytesView),
-            let task = container["Config"]?["Labels"]?[label]?.string
-        else { return .json(response.body, status: response.status) }
+        let unchanged = Response.json(response.body, status: response.status)
+        guard response.status == 200, var container = try? JSONParser.parse(response.body.readableBytesView) else {
+            return unchanged
+        }
+        guard let task = container["Config"]?["Labels"]?[label]?.string else {
+            guard let id = container["Id"]?.string, let server = container["HostConfig"]?["Dns"]?.elements.first?.string,
+                let requested = await backend.nameservers(of: id, behind: server)
+            else { return unchanged }
+            container["HostConfig"]?["Dns"] = .array(requested.map(JSONValue.string))
+            return .json(container, insteadOf: response.body)
+        }
         func removeSecrets(from mounts: inout JSONValue?) {
             guard case .array(let all) = mounts else { return }
             mounts = .array(all.filter { $0["Source"]?.string?.contains("/tasks/\(task)/") != true })
@@ -25,6 +38,13 @@ enum TaskContainers {
             container["HostConfig"] = host
         }
         return .json(container, insteadOf: response.body)
+    }
+
+    /// Answers `GET /system/df`, which lists containers, too.
+    static func diskUsage(_ target: String, _ engine: Engine, _ ids: NetworkIDs) async throws -> Response {
+        // The engine reads all volumes for it.
+        let response = try await engine.get(target, within: .hours(24))
+        return .json(await ids.translated(containers: response.body), status: response.status)
     }
 
     /// Returns true if a request for the list has the filter `is-task`, which the engine cannot answer.

@@ -67,8 +67,10 @@ struct ContainerDraft: Sendable {
     private static let own: Set<String> = ["default", "bridge", "host", "none", "nat"]
 
     func draft(of network: String, container: String?) throws(APIError) -> ContainerAttachmentRequest {
-        guard mac.isEmpty else { throw APIError(400, "Could not attach to network \(network): \(EndpointDraft.macError)") }
         let endpoint = endpoints[network] ?? EndpointDraft()
+        guard mac.isEmpty || endpoints.values.contains(where: { $0.accepts(mac: mac) }) else {
+            throw APIError(400, "Could not attach to network \(network): \(EndpointDraft.macError)")
+        }
         return try endpoint.draft(network: network, container: container, hostname: hostname, nameservers: nameservers)
     }
 
@@ -90,8 +92,8 @@ struct ContainerDraft: Sendable {
         var host = body.object(field: "HostConfig")
         if let attachment = attachments[mode] {
             host[field: "NetworkMode"] = .string(attachment.network)
-            if !setsMAC, let address = attachment.address {
-                body[field: "MacAddress"] = .string("\(MACAddress(overlay: address))")
+            if let address = attachment.address {
+                body[field: "MacAddress"] = setsMAC ? nil : .string("\(MACAddress(overlay: address))")
             }
         }
         let ordered = [attachments[mode]].compactMap { $0 } + attachments.sorted { $0.key < $1.key }.map(\.value)

@@ -225,7 +225,7 @@ struct ContainerNetworks: Sendable {
         let endpoint = EndpointDraft(request[field: "EndpointConfig"] ?? .null)
         let draft = try endpoint.draft(
             network: network, container: String(existing.name.drop { $0 == "/" }),
-            hostname: existing.config?.hostname ?? "", nameservers: try await external(existing.host?.nameservers ?? []))
+            hostname: existing.config?.hostname ?? "", nameservers: try await externalNameservers(of: existing))
         return try await withAttachments { attachments in
             guard let attachment = try await attach(draft, owner) else { return nil }
             attachments[network] = attachment
@@ -258,8 +258,9 @@ struct ContainerNetworks: Sendable {
     }
 
     /// Returns the DNS servers that are not the swarm's own.
-    private func external(_ nameservers: [String]) async throws -> [String] {
-        guard !nameservers.isEmpty else { return [] }
+    private func externalNameservers(of container: Container) async throws -> [String] {
+        guard let nameservers = container.host?.nameservers, let first = nameservers.first else { return [] }
+        if let requested = await backend.nameservers(of: container.id, behind: first) { return requested }
         let subnets = try await backend.networks(verbose: false).filter { $0.driver == "overlay" }
             .flatMap { $0.ipam.config ?? [] }.compactMap { IPv4Block($0.subnet ?? "") }
         return nameservers.filter { server in !subnets.contains { IPv4Address(server).map($0.contains) == true } }

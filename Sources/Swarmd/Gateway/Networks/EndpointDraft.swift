@@ -1,5 +1,6 @@
 import DockerAPI
 import DockerAPIServer
+import IPAddresses
 import SwarmModel
 
 /// A container's settings for one network (`EndpointSettings` of the Engine API).
@@ -12,6 +13,7 @@ struct EndpointDraft: Sendable {
         var addresses: Addresses?
         var aliases: [String]?
         var mac: String?
+        var id: String?
 
         struct Addresses: Decodable {
             var address: String?
@@ -27,6 +29,7 @@ struct EndpointDraft: Sendable {
             case addresses = "IPAMConfig"
             case aliases = "Aliases"
             case mac = "MacAddress"
+            case id = "EndpointID"
         }
     }
 
@@ -49,11 +52,17 @@ struct EndpointDraft: Sendable {
         guard (settings.addresses?.address6 ?? "").isEmpty else {
             throw APIError(400, failure + "overlay networks do not support IPv6 addresses")
         }
-        guard (settings.mac ?? "").isEmpty else { throw APIError(400, failure + Self.macError) }
+        guard accepts(mac: settings.mac ?? "") else { throw APIError(400, failure + Self.macError) }
         return ContainerAttachmentRequest(
             network: network, address: settings.addresses?.address.flatMap { $0.isEmpty ? nil : $0 },
             aliases: (settings.aliases ?? []) + (hostname.isEmpty ? [] : [hostname]),
             containerName: container, nameservers: nameservers)
+    }
+
+    /// Returns false for a MAC address of the user's choice. Clients that recreate a container only copy it from `docker inspect`.
+    func accepts(mac: String) -> Bool {
+        let derived = IPv4Address(settings.addresses?.address ?? "").map { "\(MACAddress(overlay: $0))" }
+        return mac.isEmpty || mac.lowercased() == derived || (mac == settings.mac && settings.id?.isEmpty == false)
     }
 
     static let macError = "overlay networks derive the MAC address from the IP address"

@@ -153,6 +153,8 @@ public struct EndpointAssignment: Codable, Sendable, Equatable {
     public var hasLocalNetworks: Bool?
     /// True if the engine's resolver in the container gets the names that the swarm lacks. Only its own node sets it.
     public var relaysToEngine: Bool?
+    /// The container's own names for others (`--link NAME:ALIAS`). Only its own node sets them.
+    public var links: [String]?
 
     /// The same for all endpoints of a container on this node.
     public var owner: String { containerID ?? taskID }

@@ -1108,6 +1108,9 @@ public nonisolated struct WireTaskStatus: Sendable {
   /// host ports chosen by the engine
   public var ports: [WirePort] = []
 
+  /// of a standalone container
+  public var containerName: String = String()
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   /// The numbers are Swarm mode's.
@@ -3167,7 +3170,7 @@ nonisolated extension WireTaskStatuses: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension WireTaskStatus: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".TaskStatus"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}task_id\0\u{1}state\0\u{1}timestamp\0\u{1}message\0\u{1}error\0\u{1}container\0\u{1}ports\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}task_id\0\u{1}state\0\u{1}timestamp\0\u{1}message\0\u{1}error\0\u{1}container\0\u{1}ports\0\u{3}container_name\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3182,6 +3185,7 @@ nonisolated extension WireTaskStatus: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case 5: try { try decoder.decodeSingularStringField(value: &self.error) }()
       case 6: try { try decoder.decodeSingularMessageField(value: &self._container) }()
       case 7: try { try decoder.decodeRepeatedMessageField(value: &self.ports) }()
+      case 8: try { try decoder.decodeSingularStringField(value: &self.containerName) }()
       default: break
       }
     }
@@ -3213,6 +3217,9 @@ nonisolated extension WireTaskStatus: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if !self.ports.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.ports, fieldNumber: 7)
     }
+    if !self.containerName.isEmpty {
+      try visitor.visitSingularStringField(value: self.containerName, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -3224,6 +3231,7 @@ nonisolated extension WireTaskStatus: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if lhs.error != rhs.error {return false}
     if lhs._container != rhs._container {return false}
     if lhs.ports != rhs.ports {return false}
+    if lhs.containerName != rhs.containerName {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -7,10 +7,13 @@ import SwiftProtobuf
 public struct TaskReport: Sendable, Equatable {
     public var taskID: String
     public var status: TaskRecord.Status
+    /// The present name of a standalone container. The engine may have chosen it, or the user changed it.
+    public var containerName: String?
 
-    public init(taskID: String, status: TaskRecord.Status) {
+    public init(taskID: String, status: TaskRecord.Status, containerName: String? = nil) {
         self.taskID = taskID
         self.status = status
+        self.containerName = containerName
     }
 
     public init(_ wire: WireTaskStatus) throws(MalformedMessage) {
@@ -29,6 +32,7 @@ public struct TaskReport: Sendable, Equatable {
             throw MalformedMessage("the state of a task", wire.state.rawValue)
         }
         taskID = wire.taskID
+        containerName = wire.containerName.isEmpty ? nil : wire.containerName.bounded(to: 255)
         status = TaskRecord.Status(
             state: state, timestamp: Timestamp(nanoseconds: max(0, wire.timestamp)),
             message: wire.message.bounded(to: Self.textLimit),
@@ -59,6 +63,7 @@ public struct TaskReport: Sendable, Equatable {
             $0.error = status.error
             if let container = status.container { $0.container = WireTaskStatus.Container(container) }
             $0.ports = (status.ports ?? []).map(WirePort.init)
+            $0.containerName = containerName ?? ""
         }
     }
 }

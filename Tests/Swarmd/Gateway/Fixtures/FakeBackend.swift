@@ -185,6 +185,7 @@ actor FakeBackend: SwarmBackend, SwarmControl {
         return container == "attached" ? "ddd4" : nil
     }
     func started(_ container: String) { calls.append("started \(container)") }
+    func nameservers(of container: String, behind server: String) async -> [String]? { nil }
     func localNetworksChanged(of container: String) {}
 
     func logs(_ selection: LogSelection, deliver: @escaping @Sendable ([LogLine]) async throws -> Void) async throws {

@@ -24,6 +24,8 @@ public struct NameTable: NameSource {
         var isInternal: Bool
         /// The container's own DNS servers; nil if it has no valid ones.
         var upstreams: [SocketAddress]?
+        /// The names that the container's own aliases stand for, each with its network.
+        var links: [String: String]
     }
 
     /// - Parameter upstreams: DNS servers for other names.
@@ -53,15 +55,31 @@ public struct NameTable: NameSource {
             }
             let servers = (endpoints.lazy.compactMap(\.nameservers).first ?? []).compactMap(ResolverFile.server)
             let all = endpoints.compactMap { indices[$0.networkID] }.sorted()
+            let links = Self.links(of: endpoints, in: networks)
             for endpoint in endpoints {
                 guard indices[endpoint.networkID] != nil,
                     let address = endpoint.addresses.first.flatMap(IPv4Address.init(cidr:)),
                     clients[address] == nil || !endpoint.isIdle
                 else { continue }
                 let engine = endpoint.relaysToEngine == true ? EngineResolver.relay(at: address) : nil
-                clients[address] = Client(zones: all, isInternal: isInternal, upstreams: engine.map { [$0] } ?? servers.nonEmpty)
+                clients[address] = Client(
+                    zones: all, isInternal: isInternal, upstreams: engine.map { [$0] } ?? servers.nonEmpty,
+                    links: links)
             }
         }
+    }
+
+    /// Parses `NAME:ALIAS`, and `/NAME:/CONTAINER/ALIAS` as clients copy it from `docker inspect`.
+    private static func links(of endpoints: [EndpointAssignment], in networks: NodeNetworks) -> [String: String] {
+        var targets: [String: String] = [:]
+        for endpoint in endpoints {
+            for link in endpoint.links ?? [] {
+                let names = link.split { $0 == ":" || $0 == "/" }
+                guard let alias = names.last, let network = networks.networks[endpoint.networkID] else { continue }
+                targets[String(alias).nameKey] = "\(names[0]).\(network.name)".nameKey
+            }
+        }
+        return targets
     }
 
     public func answer(_ question: Question, from address: IPv4Address) -> NameAnswer {
@@ -76,7 +94,7 @@ public struct NameTable: NameSource {
         }
         guard let key = question.name.key else { return forward(client) }
         if let address = IPv4Address(reverseName: key) { return reverse(address, question, client) }
-        guard var addresses = find(key, client) else { return forward(client) }
+        guard var addresses = client.links[key].flatMap({ find($0, client) }) ?? find(key, client) else { return forward(client) }
         // The name of a service in `dnsrr` mode does not exist until it has a ready task.
         if addresses.isEmpty { return .noSuchName }
         // The name exists, but has no records of other types. Do not forward.

@@ -79,7 +79,9 @@ struct LeaderState {
         // A node's clock that is ahead must not make the task look newer than it is.
         let time = min(status.timestamp, now)
         status.timestamp = max(task.status.timestamp, time)
-        guard status != task.status else { return }
+        let name = task.isAttachment ? report.containerName ?? task.containerName : nil
+        guard status != task.status || name != task.containerName else { return }
+        task.containerName = name
         if status.state >= .running, task.status.state < .running, status.state <= .failed, status.state != .shutdown {
             task.startedAt = task.startedAt ?? time
         }

@@ -288,6 +288,12 @@ public struct NetworkAttachmentConfig: Codable, Sendable, Equatable {
         self.driverOptions = driverOptions
     }
 
+    /// Treats empty fields as missing ones. Some clients send them, and those in Go leave them out of the next update.
+    public static func == (left: Self, right: Self) -> Bool {
+        left.target == right.target && left.aliases ?? [] == right.aliases ?? []
+            && left.driverOptions ?? [:] == right.driverOptions ?? [:]
+    }
+
     enum CodingKeys: String, CodingKey {
         case target = "Target"
         case aliases = "Aliases"

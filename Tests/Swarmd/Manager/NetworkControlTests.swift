@@ -187,6 +187,12 @@ import Testing
         #expect(try await control.service("web").spec.taskTemplate.networks == networks)
     }
 
+    @Test func `an update may leave out the empty fields of a network`() async throws {
+        let front = try await make("front")
+        try await fixture.create("web") { $0.networks = [.init(target: front, aliases: [], driverOptions: [:])] }
+        #expect(await refusal { try await fixture.update("web") { $0.networks = [.init(target: front)] } } == nil)
+    }
+
     /// As with docker-py's `create_service(networks=…)`.
     @Test func `old clients find a service's networks where they put them`() async throws {
         let front = try await make("front")

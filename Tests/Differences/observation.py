@@ -19,7 +19,7 @@ TIMES = {"CreatedAt", "UpdatedAt", "Created", "StartedAt", "CompletedAt", "LastE
 LOCAL_DRIVERS = {"bridge", "macvlan", "ipvlan"}
 SETTLED = {"pending", "running", "complete", "shutdown", "failed", "rejected", "orphaned"}
 ANONYMOUS = [
-    (re.compile(r"\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b|\b0x[0-9a-f]+"), "<hex>"),
+    (re.compile(r"\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b|\b0x[0-9a-f]+\b"), "<hex>"),
     (re.compile(r"\b[0-9a-z]{25}\b"), "<id>"),
     (re.compile(r"\bnode-\d\b"), "<machine>"),
     # The error names the user with the lowest ID.

@@ -10,8 +10,8 @@ enum TaskContainers {
 
     /// Answers `GET /containers/{id}/json`.
     ///
-    /// The files of secrets and configs are not among a task's mounts, as tools back those up. A standalone container has the DNS
-    /// servers that the user has asked for, as tools compare them, or copy them to a new container.
+    /// The files of secrets and configs are not among a task's mounts, as tools back those up. A standalone container's settings
+    /// lack the swarm's DNS server and MAC address, as tools compare them, or copy them to a new container.
     static func inspect(_ target: String, _ engine: Engine, _ ids: NetworkIDs, _ backend: any SwarmBackend) async throws
         -> Response
     {
@@ -26,6 +26,7 @@ enum TaskContainers {
                 let requested = await backend.nameservers(of: id, behind: server)
             else { return unchanged }
             container["HostConfig"]?["Dns"] = .array(requested.map(JSONValue.string))
+            container["Config"]?["MacAddress"] = nil
             return .json(container, insteadOf: response.body)
         }
         func removeSecrets(from mounts: inout JSONValue?) {

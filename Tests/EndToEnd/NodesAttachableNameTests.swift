@@ -82,7 +82,8 @@ struct NodesAttachableNameTests {
             let answer = try await worker.ask("POST", "\(version)/containers/create?name=copy-\(name)", body)
             try #require(answer.status == 201, "\(answer.text)")
             try await worker.sh("docker start copy-\(name)")
-            #expect(try await worker.sh("docker inspect -f '{{.HostConfig.Dns}}{{.Config.MacAddress}}' copy-\(name)") == servers)
+            #expect(try await worker.sh("docker inspect -f '{{.HostConfig.Dns}}' copy-\(name)") == servers)
+            #expect(try await worker.sh("docker inspect copy-\(name) | jq '.[0].Config.MacAddress'") == "null")
             await expect("copy-\(name)", on: worker, finds: "early", manager.name)
         }
     }

@@ -64,7 +64,7 @@ extension ClusterNode {
         guard !others.isEmpty,
             Quorum(state.managers).survivesRemoval(of: node, voters: try await runtime.members.voters())
         else { return }
-        if try await runtime.members.status(within: Timeouts.ofThisHost.connection).isLeader,
+        if try await runtime.members.status().isLeader,
             let successor = others.compactMap(\.manager).first(where: { $0.reachability == .reachable })
         {
             try await runtime.members.transferLeadership(to: successor.member)

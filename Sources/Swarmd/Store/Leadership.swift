@@ -65,6 +65,9 @@ public struct Leadership: Sendable {
     private let statusTimeout: Duration
     private let logger: Logger
 
+    /// The timeout of requests for the leader record. Another member may lead by then.
+    private static let recordTimeout = Timeouts.ofThisHost.election * 2
+
     /// - Parameters:
     ///   - store: The store behind `members`, which holds the leader record.
     ///   - address: `host:port` of this manager's management port.
@@ -92,15 +95,8 @@ public struct Leadership: Sendable {
         let task = Task(executorPreference: Task.executor) {
             var last: LeadershipState?
             var settled: SettledTerm?
-            var answered = ContinuousClock.now
             while !Task.isCancelled {
-                var state = LeadershipState.noLeader
-                if let found = await currentState(&settled) {
-                    answered = .now
-                    state = found
-                } else if let last, .now - answered < statusTimeout {
-                    state = last
-                }
+                let state = await currentState(&settled)
                 if state != last, !Task.isCancelled {
                     continuation.yield(state)
                     last = state
@@ -121,18 +117,9 @@ public struct Leadership: Sendable {
         var state: LeadershipState
     }
 
-    /// Returns nil if the local etcd does not answer in time.
-    private func currentState(_ settled: inout SettledTerm?) async -> LeadershipState? {
-        let status: StoreStatus
+    private func currentState(_ settled: inout SettledTerm?) async -> LeadershipState {
         do {
-            status = try await members.status()
-        } catch StoreError.timedOut {
-            return nil
-        } catch {
-            logger.debug("cannot reach the local etcd: \(error)")
-            return .noLeader
-        }
-        do {
+            let status = try await members.status(within: statusTimeout)
             guard let leaderID = status.leaderID else { return .noLeader }
             if let settled, settled.clusterID == status.clusterID, settled.term == status.term, settled.leaderID == leaderID {
                 return settled.state
@@ -149,7 +136,7 @@ public struct Leadership: Sendable {
     }
 
     private func claimLeadership(_ status: StoreStatus) async throws -> LeadershipState {
-        let record = try await store.read(key: Leader.key, within: .seconds(2))
+        let record = try await store.read(key: Leader.key, within: Self.recordTimeout)
         let before = record.flatMap { try? JSONDecoder().decode(Leader.self, from: $0.value) }
         if let before, before.clusterID == status.clusterID {
             guard before.term <= status.term else { return .noLeader }
@@ -159,14 +146,14 @@ public struct Leadership: Sendable {
         var claim = Transaction()
         claim.require(Leader.key, as: record)
         claim.put(Leader.key, try JSONEncoder().encode(leader))
-        let revision = try await store.commit(claim, within: .seconds(2))
+        let revision = try await store.commit(claim, within: Self.recordTimeout)
         logger.notice("this manager is now the leader", metadata: ["term": "\(status.term)"])
         return .leader(fence: Fence(modRevision: revision))
     }
 
     private func findLeader(_ status: StoreStatus, leaderID: UInt64) async throws -> LeadershipState {
         guard !status.isLearner else { return .follower(leader: nil) }
-        let record = try await store.read(key: Leader.key, within: .seconds(2))
+        let record = try await store.read(key: Leader.key, within: Self.recordTimeout)
         guard let record, let leader = try? JSONDecoder().decode(Leader.self, from: record.value),
             leader.memberID == leaderID, leader.clusterID == status.clusterID
         else { return .follower(leader: nil) }

@@ -88,6 +88,21 @@ import Testing
         }
     }
 
+    @Test func `a manager starts and leads although every answer of etcd is late`() async throws {
+        try await TestCluster.with(1) { cluster in
+            var member = await cluster.members[0]
+            var relayed = member.configuration
+            relayed.socketDirectory = cluster.folder.path
+            try await SlowSocket.with(at: relayed.socket, to: member.configuration.socket, delay: .milliseconds(1100)) {
+                member.process = try await cluster.process(relayed)
+                try await member.process.waitUntilReady(within: .seconds(30))
+                let watcher = LeadershipWatcher(member, index: 0)
+                defer { watcher.stop() }
+                try await member.store.commit(Transaction().fenced(by: watcher.fence()))
+            }
+        }
+    }
+
     @Test func `the leader record of another cluster is replaced`() async throws {
         try await TestCluster.with(1) { cluster in
             let watchers = await Self.watchers(of: cluster)

@@ -39,7 +39,7 @@ public enum SwarmBackup {
         let nodeID: String
         do {
             let members = EtcdMembers(connection)
-            let own = try await members.status(within: .seconds(3)).memberID
+            let own = try await members.status().memberID
             nodeID = try await members.members().first { $0.id == own }?.name ?? ""
             snapshot = try await EtcdStore(connection).read(prefix: "")
         } catch let error as StoreError {

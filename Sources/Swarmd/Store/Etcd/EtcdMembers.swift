@@ -77,7 +77,7 @@ public struct EtcdMembers: Sendable {
     }
 
     /// Returns the status of the local etcd, even if there is no leader. Fails at once if etcd is not running.
-    public func status(within limit: Duration = .seconds(1)) async throws -> StoreStatus {
+    public func status(within limit: Duration = Timeouts.ofThisHost.connection) async throws -> StoreStatus {
         let response = try await connection.call(within: limit, waits: false) { options in
             try await connection.maintenance.status(EtcdStatusRequest(), options: options)
         }

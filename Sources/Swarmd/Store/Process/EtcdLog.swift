@@ -52,7 +52,8 @@ final class EtcdLog: Sendable {
         case "debug": logger.trace("etcd: \(message)")
         case "info": logger.debug("etcd: \(message)")
         case "warn":
-            last.withLock { $0 = message }
+            // etcd reports each slow request with these words, which explain nothing.
+            if line.msg != "request stats" { last.withLock { $0 = message } }
             logger.info("etcd: \(message)")
         default:
             last.withLock { $0 = message }

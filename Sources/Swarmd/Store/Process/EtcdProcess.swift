@@ -107,7 +107,7 @@ public actor EtcdProcess {
         let end = ContinuousClock.now + limit
         while true {
             do {
-                let status = try await EtcdMembers(connection).status(within: min(.seconds(1), end - .now))
+                let status = try await EtcdMembers(connection).status(within: min(configuration.timeouts.connection, end - .now))
                 wasReady = true
                 return status
             } catch is CancellationError {

@@ -261,6 +261,12 @@ struct NodesHabitTests {
             "docker inspect -f '{{.NetworkSettings.Networks.lan.IPAddress}}' $(docker ps -q -f name=lan)")
         expect(address, matches: #"172\.30\.2\.\d+"#)
         try await cluster[1].sh("docker run --rm --network lan busybox wget -qO- -T 5 http://\(address)/")
+        let mac = try await cluster[1].sh(
+            "docker run --rm --network lan --mac-address 02:11:11:11:11:11 busybox cat /sys/class/net/eth0/address")
+        #expect(mac == "02:11:11:11:11:11")
+        let twoNetworks = try await cluster[1].sh("docker create --network name=lan,mac-address=\(mac) --network shared busybox")
+        #expect(try await cluster[1].sh("docker inspect \(twoNetworks) | jq -r '.[0].Config.MacAddress'") == mac)
+        try await cluster[1].sh("docker rm \(twoNetworks)")
         #expect(try await cluster[2].sh("docker network ls -f name=^lan$ --format '{{.Driver}} {{.Scope}}'") == "macvlan swarm")
         try await cluster[1].sh("docker service rm lan")
         try await eventually("the network is removed") { try await cluster[1].attempt("docker network rm lan").succeeded }

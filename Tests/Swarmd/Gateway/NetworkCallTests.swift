@@ -319,6 +319,7 @@ struct NetworkCallTests {
         ] {
             let result = try await Self.ask("POST", "/containers/create", body)
             #expect(result.status == 400 && result.message?.hasPrefix("Could not attach to network open: ") == true, "\(result)")
+            #expect(result.calls.last == "release a1")
         }
     }
 

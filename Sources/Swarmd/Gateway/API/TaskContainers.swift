@@ -26,7 +26,8 @@ enum TaskContainers {
                 let requested = await backend.nameservers(of: id, behind: server)
             else { return unchanged }
             container["HostConfig"]?["Dns"] = .array(requested.map(JSONValue.string))
-            container["Config"]?["MacAddress"] = nil
+            let derived = container["NetworkSettings"]?["Networks"]?.members.map { EndpointDraft($0.value).derivedMAC } ?? []
+            if derived.contains(container["Config"]?["MacAddress"]?.string) { container["Config"]?["MacAddress"] = nil }
             return .json(container, insteadOf: response.body)
         }
         func removeSecrets(from mounts: inout JSONValue?) {

@@ -66,33 +66,34 @@ struct ContainerDraft: Sendable {
     /// Networks that exist on every engine.
     private static let own: Set<String> = ["default", "bridge", "host", "none", "nat"]
 
-    func draft(of network: String, container: String?) throws(APIError) -> ContainerAttachmentRequest {
+    func draft(of network: String, container: String?) -> ContainerAttachmentRequest {
         let endpoint = endpoints[network] ?? EndpointDraft()
-        guard mac.isEmpty || endpoints.values.contains(where: { $0.accepts(mac: mac) }) else {
-            throw APIError(400, "Could not attach to network \(network): \(EndpointDraft.macError)")
-        }
-        return try endpoint.draft(network: network, container: container, hostname: hostname, nameservers: nameservers)
+        return endpoint.draft(network: network, container: container, hostname: hostname, nameservers: nameservers)
     }
 
     /// Returns the body for the engine, with the allocated addresses.
     ///
     /// - Parameters:
-    ///   - places: Attachments by network, as named by the client.
+    ///   - attachments: Attachments by network, as named by the client.
     ///   - setsMAC: True if the client's API version has a MAC address for each network.
-    func text(with attachments: [String: ContainerAttachment], setsMAC: Bool) -> ByteBuffer {
+    /// - Throws: Status 400 for settings that an overlay network does not support.
+    func text(with attachments: [String: ContainerAttachment], setsMAC: Bool) throws -> ByteBuffer {
         var body = body
         var networking = body.object(field: Self.networking)
         networking[field: Self.endpointsConfig] = .object(
-            Set(endpoints.keys).union(attachments.keys).sorted().map { name in
+            try Set(endpoints.keys).union(attachments.keys).sorted().map { name in
                 let endpoint = endpoints[name] ?? EndpointDraft()
                 guard let attachment = attachments[name] else { return (name, endpoint.value) }
-                return (attachment.network, endpoint.value(for: attachment, setsMAC: setsMAC))
+                return (attachment.network, try endpoint.value(for: attachment, setsMAC: setsMAC))
             })
         body[field: Self.networking] = networking
         var host = body.object(field: "HostConfig")
         if let attachment = attachments[mode] {
             host[field: "NetworkMode"] = .string(attachment.network)
             if let address = attachment.address {
+                guard mac.isEmpty || endpoints.values.contains(where: { $0.accepts(mac: mac) }) else {
+                    throw EndpointDraft.macError(in: attachment.network)
+                }
                 body[field: "MacAddress"] = setsMAC ? nil : .string("\(MACAddress(overlay: address))")
             }
         }

@@ -28,7 +28,7 @@ struct ContainerNetworks: Sendable {
             for network in draft.networks {
                 let owner = try await owner(of: network)
                 guard owner != .engine else { continue }
-                drafts.append((owner, try draft.draft(of: network, container: container)))
+                drafts.append((owner, draft.draft(of: network, container: container)))
             }
             for (owner, draft) in drafts {
                 if let attachment = try await attach(draft, owner) { attachments[draft.network] = attachment }
@@ -223,12 +223,13 @@ struct ContainerNetworks: Sendable {
     {
         var request = try JSONParser.parse(body.readableBytesView)
         let endpoint = EndpointDraft(request[field: "EndpointConfig"] ?? .null)
-        let draft = try endpoint.draft(
+        let draft = endpoint.draft(
             network: network, container: String(existing.name.drop { $0 == "/" }),
             hostname: existing.config?.hostname ?? "", nameservers: try await externalNameservers(of: existing))
         return try await withAttachments { attachments in
             guard let attachment = try await attach(draft, owner) else { return nil }
             attachments[network] = attachment
+            request[field: "EndpointConfig"] = try endpoint.value(for: attachment, setsMAC: true)
             if existing.isIn(attachment.network) {
                 guard existing.state?.isRunning == false else {
                     throw APIError(
@@ -238,7 +239,6 @@ struct ContainerNetworks: Sendable {
                 _ = try await disconnect(from: network, body)
             }
             // The engine reads the MAC address only from version 1.54 on, so ask for its newest one.
-            request[field: "EndpointConfig"] = endpoint.value(for: attachment, setsMAC: true)
             let response = try await engine.post(
                 "/networks/\(attachment.network)/connect", body: ByteBuffer(string: request.text))
             return (.json(response.body, status: response.status), response.status == 200 ? existing.id : nil)

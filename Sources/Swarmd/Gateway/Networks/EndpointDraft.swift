@@ -44,37 +44,39 @@ struct EndpointDraft: Sendable {
     /// - Parameters:
     ///   - network: The network, as named by the client.
     ///   - hostname: The container's hostname, which other containers can resolve; empty for its short ID.
-    /// - Throws: Status 400 for settings that overlay networks do not support.
-    func draft(
-        network: String, container: String?, hostname: String, nameservers: [String] = []
-    ) throws(APIError) -> ContainerAttachmentRequest {
-        let failure = "Could not attach to network \(network): "
-        guard (settings.addresses?.address6 ?? "").isEmpty else {
-            throw APIError(400, failure + "overlay networks do not support IPv6 addresses")
-        }
-        guard accepts(mac: settings.mac ?? "") else { throw APIError(400, failure + Self.macError) }
-        return ContainerAttachmentRequest(
+    func draft(network: String, container: String?, hostname: String, nameservers: [String] = []) -> ContainerAttachmentRequest {
+        ContainerAttachmentRequest(
             network: network, address: settings.addresses?.address.flatMap { $0.isEmpty ? nil : $0 },
             aliases: (settings.aliases ?? []) + (hostname.isEmpty ? [] : [hostname]),
             containerName: container, nameservers: nameservers)
     }
 
+    /// The MAC address that belongs to the requested address in an overlay network.
+    var derivedMAC: String? { IPv4Address(settings.addresses?.address ?? "").map { "\(MACAddress(overlay: $0))" } }
+
     /// Returns false for a MAC address of the user's choice. Clients that recreate a container only copy it from `docker inspect`.
     func accepts(mac: String) -> Bool {
-        let derived = IPv4Address(settings.addresses?.address ?? "").map { "\(MACAddress(overlay: $0))" }
-        return mac.isEmpty || mac.lowercased() == derived || (mac == settings.mac && settings.id?.isEmpty == false)
+        mac.isEmpty || mac.lowercased() == derivedMAC || (mac == settings.mac && settings.id?.isEmpty == false)
     }
 
-    static let macError = "overlay networks derive the MAC address from the IP address"
+    static func macError(in network: String) -> APIError {
+        APIError(400, "Could not attach to network \(network): overlay networks derive the MAC address from the IP address")
+    }
 
     /// Returns the settings for the engine, with the allocated address.
     ///
     /// - Parameter setsMAC: True if the client's API version has a MAC address for each network.
-    func value(for attachment: ContainerAttachment, setsMAC: Bool) -> JSONValue {
+    /// - Throws: Status 400 for settings that an overlay network does not support.
+    func value(for attachment: ContainerAttachment, setsMAC: Bool) throws(APIError) -> JSONValue {
         var value = value.object
         // Settings that a client has copied from another container have the swarm's ID, which the engine does not know.
         value[field: "NetworkID"] = nil
         guard let address = attachment.address else { return value }
+        guard (settings.addresses?.address6 ?? "").isEmpty else {
+            throw APIError(
+                400, "Could not attach to network \(attachment.network): overlay networks do not support IPv6 addresses")
+        }
+        guard accepts(mac: settings.mac ?? "") else { throw Self.macError(in: attachment.network) }
         var addresses = value.object(field: "IPAMConfig")
         addresses[field: "IPv4Address"] = .string("\(address)")
         value[field: "IPAMConfig"] = addresses

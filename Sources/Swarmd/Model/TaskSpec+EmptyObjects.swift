@@ -21,6 +21,8 @@ extension TaskSpec {
         let mounts = container?.mounts?.map { given in
             var mount = given
             mount.bind?.propagation = given.bind?.propagation ?? "rprivate"
+            let driver = given.volume?.driver.map { LogDriver(name: $0.name.nonEmpty, options: $0.options.nonEmpty) }
+            mount.volume?.driver = driver.unlessEqual(to: .init())
             return mount
         }
         // The engine mounts by depth in any case, and `docker service update` sorts mounts.

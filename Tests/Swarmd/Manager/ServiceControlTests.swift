@@ -207,6 +207,16 @@ import Testing
         #expect(TaskSpec(container: stored).withoutEmptyObjects == spec.taskTemplate.withoutEmptyObjects)
     }
 
+    @Test(arguments: [(LogDriver(name: "local", options: [:]), LogDriver(name: "local")), (LogDriver(name: ""), nil)])
+    func `tasks stay if an update leaves out the empty fields of a volume's driver`(sent: LogDriver, short: LogDriver?) {
+        let specs = [sent, short, LogDriver(name: "nfs")].map { driver in
+            var container = ContainerSpec(image: "busybox")
+            container.mounts = [Mount(kind: "volume", source: "data", target: "/data", volume: .init(driver: driver))]
+            return TaskSpec(container: container).withoutEmptyObjects
+        }
+        #expect(specs[0] == specs[1] && specs[0] != specs[2])
+    }
+
     /// The spec of `docker service create busybox`, as recorded from Swarm mode's answer.
     @Test func `a spec is returned as it was sent`() async throws {
         let text = #"""

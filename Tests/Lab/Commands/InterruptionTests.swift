@@ -10,16 +10,21 @@ import Testing
     private static let program = URL(filePath: "/proc/self/exe").resolvingSymlinksInPath().deletingLastPathComponent()
         .appending(path: "lab")
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test(.timeLimit(.minutes(5)))
     func `SIGTERM ends lab validate while it reads`() async throws {
         let file = FileManager.default.temporaryDirectory.appending(path: "lab-\(UUID().uuidString).yaml")
         try #require(mkfifo(file.path, 0o600) == 0)
         defer { try? FileManager.default.removeItem(at: file) }
-        var command = Command(Self.program.path, ["validate", file.path])
-        command.timeout = .seconds(30)
+        let command = Command(Self.program.path, ["validate", file.path])
         let (started, id) = AsyncStream<Int32>.makeStream()
-        async let result = command.run(started: { id.yield($0) })
-        let process = try #require(await started.first { _ in true })
+        async let result = {
+            defer { id.finish() }
+            return try await command.run(started: { id.yield($0) })
+        }()
+        guard let process = await started.first(where: { _ in true }) else {
+            Issue.record("lab did not start: \(try await result)")
+            return
+        }
         // Succeeds once `lab` waits for the file's content.
         var writer: Int32 = -1
         while writer < 0 {

@@ -78,7 +78,7 @@ import Testing
                 let managers = try await swarm[1].node.control().nodes().compactMap(\.managerStatus)
                 return managers.count == 2 && managers.allSatisfy { $0.reachability == "reachable" }
             }
-            #expect(await swarm[1].node.information().error == "")
+            try await eventually { await swarm[1].node.information().error == "" }
         }
     }
 

@@ -21,8 +21,7 @@ extension TaskSpec {
         let mounts = container?.mounts?.map { given in
             var mount = given
             mount.bind?.propagation = given.bind?.propagation ?? "rprivate"
-            let driver = given.volume?.driver.map { LogDriver(name: $0.name.nonEmpty, options: $0.options.nonEmpty) }
-            mount.volume?.driver = driver.unlessEqual(to: .init())
+            mount.volume?.driver = (given.volume?.driver?.withoutEmptyFields).unlessEqual(to: .init())
             return mount
         }
         // The engine mounts by depth in any case, and `docker service update` sorts mounts.
@@ -39,6 +38,10 @@ extension ServiceSpec {
         spec.taskTemplate = taskTemplate.withoutEmptyObjects
         return spec
     }
+}
+
+extension LogDriver {
+    public var withoutEmptyFields: LogDriver { LogDriver(name: name.nonEmpty, options: options.nonEmpty) }
 }
 
 extension Optional where Wrapped: Equatable {

@@ -1,7 +1,6 @@
 import DockerAPI
 import SwarmManager
 import SwarmModel
-import SwarmSupport
 
 extension ClusterNode {
     /// - Throws: the refusal if the node leaves only by force, or is in no swarm.

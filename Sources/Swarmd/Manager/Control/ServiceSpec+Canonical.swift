@@ -1,4 +1,5 @@
 import DockerAPI
+import SwarmModel
 
 /// Normalizes specs as Swarm mode does: keywords get their defaults, and zeros, empty texts and empty lists are left out. Objects
 /// stay even if they are empty, because clients rely on them.
@@ -83,7 +84,7 @@ extension TaskSpec {
         spec.resources = try resources?.canonical()
         spec.restartPolicy = try restartPolicy?.canonical()
         spec.placement = placement?.canonical
-        spec.logDriver = logDriver.map { LogDriver(name: $0.name.nonEmpty, options: $0.options.nonEmpty) }
+        spec.logDriver = logDriver?.withoutEmptyFields
         return spec
     }
 }

@@ -158,7 +158,8 @@ def add_command(after: Observation, step: Step, result: Result, before: Observat
     output = result.output.partition("[signal SIG")[0]
     # Lines of several objects or nodes come in any order.
     lines = sorted(filter(None, map(canonical, after.normalized(before.named(output)).splitlines())))
-    after.facts[f"command {verb[0] if verb else step.line}"] = {f"{result.status} {lines} leaves {after.standalone}"}
+    place = " on an unavailable node" if step.role in after.unavailable else ""
+    after.facts[f"command {verb[0] if verb else step.line}"] = {f"{result.status} {lines}{place} leaves {after.standalone}"}
     if step.command.startswith("docker service") or "docker stack" in step.command or "engine/services/" in step.line:
         for service, count in Counter(name for task, name in after.tasks.items() if task not in before.tasks).items():
             after.facts[f"new tasks {service}"] = {str(count)}

@@ -55,6 +55,8 @@ class Observation:
             for listed in swarm.get(role, "/containers/json?all=1")
             if listed["State"] == "running" or "com.docker.swarm.task.id" not in listed["Labels"]
         ]
+        #: The nodes that are paused or drained.
+        self.unavailable = {node["Description"].get("Hostname") for node in others["node"] if node["Spec"]["Availability"] != "active"}
         for node in others["node"]:
             shown = {"Spec": node["Spec"], "Status": node["Status"], "ManagerStatus": node.get("ManagerStatus")}
             self._add(f"node {node['Description'].get('Hostname')}", shown)

@@ -93,6 +93,14 @@ import Testing
         #expect(next.decide(now: Fixture.start).contains(.deleteTask("one")))
     }
 
+    @Test(arguments: [Availability.pause, .drain])
+    mutating func `a node that takes no tasks attaches containers`(availability: Availability) throws {
+        leader.put(Fixture.node("n1", availability: availability))
+        let task = try attach("box")
+        #expect(task.status.state == .assigned)
+        #expect(decide().contains(.create(task)))
+    }
+
     @Test mutating func `standalone containers do not influence scheduling`() throws {
         for number in 1...3 { _ = try attach("c\(number)") }
         leader.put(Fixture.service("web", Fixture.replicated(2)))

@@ -314,4 +314,20 @@ import Testing
         }
         return tokens
     }
+
+    @Test(arguments: [
+        (
+            #""Resources":{"Reservations":{"GenericResources":[{"DiscreteResourceSpec":{"Value":1},"NamedResourceSpec":{}}]}}"#,
+            #""Resources":{"Reservations":{"GenericResources":[{"DiscreteResourceSpec":{"Value":1}}]}}"#
+        ),
+        (#""Placement":{"Preferences":[{}]}"#, #""Placement":{}"#),
+    ])
+    func `parts that Swarm mode cannot store are left out`(given: String, stored: String) throws {
+        func spec(_ json: String) throws -> ServiceSpec {
+            try JSONDecoder().decode(ServiceSpec.self, from: Data(Self.template(json).utf8))
+        }
+        let (actual, expected) = try (spec(given).canonical().taskTemplate, spec(stored).taskTemplate)
+        #expect(actual.resources == expected.resources)
+        #expect(actual.placement == expected.placement)
+    }
 }

@@ -104,6 +104,7 @@ extension RestartPolicy {
 extension Placement {
     fileprivate var canonical: Placement {
         let platforms = (platforms ?? []).filter { $0.architecture?.isEmpty == false || $0.os?.isEmpty == false }
+        let preferences = preferences?.filter { $0.spread != nil }
         return Placement(
             constraints: constraints.nonEmpty, preferences: preferences.nonEmpty, maxReplicas: maxReplicas.nonZero,
             platforms: platforms.isEmpty ? nil : platforms)
@@ -118,8 +119,10 @@ extension ResourceRequirements {
         let limits = limits.map {
             Limits(nanoCPUs: $0.nanoCPUs.nonZero, memoryBytes: $0.memoryBytes.nonZero, pids: $0.pids.nonZero)
         }
+        // A generic resource is either discrete or named. Swarm mode prefers the first.
+        let generic = self.reservations?.generic?.map { $0.discrete == nil ? $0 : GenericResource(discrete: $0.discrete) }
         let reservations = reservations.map {
-            Reservations(nanoCPUs: $0.nanoCPUs.nonZero, memoryBytes: $0.memoryBytes.nonZero, generic: $0.generic.nonEmpty)
+            Reservations(nanoCPUs: $0.nanoCPUs.nonZero, memoryBytes: $0.memoryBytes.nonZero, generic: generic.nonEmpty)
         }
         return ResourceRequirements(
             limits: limits, reservations: reservations, swapBytes: swapBytes, memorySwappiness: memorySwappiness)

@@ -27,6 +27,17 @@ import Testing
         #expect(network.driver == "overlay" && network.ipam?.config == [IPAMPool(subnet: "10.9.0.0/24")])
     }
 
+    /// Responses say `Healthcheck` and the API's specification `HealthCheck`, so a client that edits a spec may send both.
+    @Test func `repeated objects are merged, until null clears them`() throws {
+        let spec: ContainerSpec = try Self.decode(
+            #"""
+            {"Healthcheck":{"Test":["NONE"],"Interval":1},"HealthCheck":{"Interval":5},
+            "Labels":{"a":"1"},"Labels":null,"Labels":{"b":"2"},"Labels":{"c":"3"}}
+            """#)
+        #expect(spec.healthcheck == Healthcheck(test: ["NONE"], interval: 5))
+        #expect(spec.labels == ["b": "2", "c": "3"])
+    }
+
     @Test func `the last of repeated fields counts`() throws {
         let spec: SwarmDataSpec = try Self.decode(
             #"{"Name":"a","name":"b","Labels":{"x":"1","x":"2"},"Data":"eA==","Data":null}"#)

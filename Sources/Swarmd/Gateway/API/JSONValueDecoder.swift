@@ -1,7 +1,7 @@
 import DockerAPIServer
 
-/// Decodes values like Go's `encoding/json`, which the engine uses: the names of an object's fields match in any case, and the
-/// last of several members with one name counts. The keys of dictionaries, such as labels, stay as they are.
+/// Decodes values like Go's `encoding/json`, which the engine uses: the names of an object's fields match in any case. The
+/// keys of dictionaries, such as labels, stay as they are. Of several members with one name, the last counts, but objects merge.
 struct JSONValueDecoder: Decoder {
     let value: JSONValue
     var codingPath: [any CodingKey] = []
@@ -63,8 +63,14 @@ private struct Fields<Key: CodingKey>: KeyedDecodingContainerProtocol {
     let codingPath: [any CodingKey]
 
     init(_ members: [(name: String, value: JSONValue)], _ codingPath: [any CodingKey]) {
-        values = Dictionary(members.map { (Self.folded($0.name), $0.value) }) { _, last in last }
+        values = Dictionary(grouping: members) { Self.folded($0.name) }.compactMapValues { Self.merged($0.map(\.value)) }
         self.codingPath = codingPath
+    }
+
+    /// Returns the last value, or one object with the members of all objects at the end.
+    private static func merged(_ values: [JSONValue]) -> JSONValue? {
+        let objects = values.reversed().prefix { if case .object = $0 { true } else { false } }
+        return objects.count > 1 ? .object(objects.reversed().flatMap(\.members)) : values.last
     }
 
     /// Only the keys of dictionaries can have any name.

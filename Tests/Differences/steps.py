@@ -220,7 +220,8 @@ class Typist:
 
     def _host(self) -> Step:
         rule = "iptables -F DOCKER-USER; iptables -A DOCKER-USER -i eth0 -p tcp --dport 81 -j DROP"
-        return Step("worker", self._one("systemctl restart docker", rule))
+        # Without the reset, systemd refuses the fourth start in a minute.
+        return Step("worker", self._one("systemctl reset-failed; systemctl restart docker", rule))
 
     def _query(self) -> Step:
         service, network = self._old(SERVICES), self._old(NETWORKS)

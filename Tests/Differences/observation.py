@@ -6,6 +6,7 @@ import re
 import time
 from collections import Counter, defaultdict
 from collections.abc import Container
+from datetime import datetime
 from typing import Any
 from urllib.parse import quote
 
@@ -89,7 +90,7 @@ class Observation:
         slots = defaultdict(list)
         for task in self._tasks:
             if task["ID"] not in known and task["Status"]["State"] in ("failed", "rejected"):
-                slots[self._names.get(task["ServiceID"]), task.get("Slot") or task.get("NodeID")].append(task["Status"])
+                slots[self._names.get(task["ServiceID"]), slot(task)].append(task["Status"])
         return {
             f"failing tasks {service}": {self.normalized(f"{status['State']}: {status.get('Err')}") for status in statuses}
             for (service, _), statuses in slots.items()
@@ -145,6 +146,10 @@ class Observation:
                 latest = [task for task in current if task["JobIteration"] == service["JobStatus"]["JobIteration"]]
                 self._add(f"former runs of the global job {name}", len(current) - len(latest))
                 current = latest
+            newest = {slot(task): task for task in sorted(current, key=lambda task: datetime.fromisoformat(task["CreatedAt"]))}
+            replaced = [task for task in current if task["Status"]["State"] == "pending" and task is not newest[slot(task)]]
+            self._add(f"replaced pending tasks {name}", len(replaced))
+            current = [task for task in current if task not in replaced]
             self._add(f"tasks {name}", Counter(task["Status"]["State"] for task in current))
             origin = " with the deprecated field" if service["Spec"].get("Networks") else ""
             for task in current:
@@ -272,6 +277,11 @@ class Observation:
                 if network["Driver"] == "overlay" and ipaddress.ip_address(destination) in ipaddress.ip_network(pool["Subnet"], False):
                     return str(network["Name"])
         return "default" if destination == "0.0.0.0" else "a local network"
+
+
+def slot(task: Any) -> str:
+    """Returns what a task shares with its replacements: a number, or the node in a global service."""
+    return str(task.get("Slot") or task.get("NodeID"))
 
 
 def owner(container: Any) -> str:

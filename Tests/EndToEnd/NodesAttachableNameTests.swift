@@ -42,6 +42,13 @@ struct NodesAttachableNameTests {
         #expect(try await !finds(outside, in: "opened", on: worker))
 
         try await worker.sh(
+            """
+            set -e; docker run -d --name back --network shared \(Self.sleeper)
+            docker network disconnect shared back; docker network connect shared back
+            """)
+        await expect("back", on: worker, finds: "tasks.web", outside)
+
+        try await worker.sh(
             "docker run -d --name plain \(Self.sleeper) && docker network connect shared plain && docker swarm leave")
         for container in ["early", "plain"] { await expect(container, on: worker, finds: outside) }
         // Swarm mode forgets the names in local networks, too.

@@ -51,7 +51,8 @@ extension Worker {
         attachment.task.status = TaskRecord.Status(
             state: .running, timestamp: now(), message: "started", container: SwarmTask.ContainerStatus(id: container, pid: 0))
         save(attachment)
-        await follow(container)
+        guard let found = try? await engine.inspect(container) else { return }
+        await follow(found, joined: attachment.subnet)
     }
 
     /// Checks that no container on another node runs with an address of this one. The engine checks those on this node.
@@ -109,10 +110,10 @@ extension Worker {
     /// - Parameter name: the container's name or ID.
     public func localNetworksChanged(of name: String) async {
         guard let found = try? await engine.inspect(name) else { return }
-        await follow(found, left: nil)
+        await follow(found)
     }
 
-    private func follow(_ found: ContainerInspection, left: IPv4Block?) async {
+    private func follow(_ found: ContainerInspection, joined: IPv4Block? = nil, left: IPv4Block? = nil) async {
         let own = attachments(of: found.id)
         let entry = found.config.labels?[TaskLabels.taskID].flatMap { entries[$0] }
         let overlays = own.count { $0.address != nil } + (entry?.task.networks.count { $0.localSpec == nil } ?? 0)
@@ -137,7 +138,7 @@ extension Worker {
         if let entry, entry.task.networks.contains(where: hasNames) {
             await entry.runner.redirectNames(of: found, isEnding: hasLocalNetworks)
         } else {
-            await redirectNames(of: found, left: left, engine: resolver)
+            await redirectNames(of: found, joined: joined, left: left, engine: resolver)
         }
         correctAddresses(of: found)
     }
@@ -147,15 +148,19 @@ extension Worker {
     }
 
     /// Lets a container find services in networks that it has joined after its creation. See `NameRedirection`.
-    private func redirectNames(of found: ContainerInspection, left: IPv4Block?, engine: EngineResolver?) async {
+    private func redirectNames(of found: ContainerInspection, joined: IPv4Block?, left: IPv4Block?, engine: EngineResolver?) async
+    {
         guard let namespace = found.networkSettings?.namespace.nonEmpty else { return }
         do {
             var endpoints: [ContainerEndpoint] = []
             for attachment in attachments(of: found.id) { endpoints += try await networks.endpoints(of: attachment.task) ?? [] }
+            let configured = (found.host?.nameservers ?? []).compactMap { IPv4Address($0) }
             let redirection = NameRedirection(
-                namespace: namespace, configured: (found.host?.nameservers ?? []).compactMap { IPv4Address($0) },
-                endpoints: endpoints, left: left, upstreams: ResolverFile.remoteServers(), engine: engine)
-            guard left != nil || !redirection.table.isEmpty else { return }
+                namespace: namespace, configured: configured, endpoints: endpoints, left: left,
+                upstreams: ResolverFile.remoteServers(), engine: engine)
+            // A container that returns to its server's network still has the rules from when it left.
+            let hasReturned = configured.contains { joined?.contains($0) == true }
+            guard left != nil || hasReturned || !redirection.table.isEmpty else { return }
             try await networks.redirectNames(redirection.table.isEmpty ? redirection.ended : redirection)
         } catch {
             logger.warning("a container may find no services", metadata: ["container": "\(found.id)", "error": "\(error)"])

@@ -47,6 +47,12 @@ struct NodesAttachableNameTests {
             docker network disconnect shared back; docker network connect shared back
             """)
         await expect("back", on: worker, finds: "tasks.web", outside)
+        try await worker.sh(
+            """
+            set -e; docker network connect side back; docker network disconnect shared back
+            docker network connect closed back; docker network disconnect closed back
+            """)
+        await expect("back", on: worker, finds: "aside", outside)
 
         try await worker.sh(
             "docker run -d --name plain \(Self.sleeper) && docker network connect shared plain && docker swarm leave")

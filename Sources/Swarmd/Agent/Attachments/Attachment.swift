@@ -29,6 +29,8 @@ struct Attachment: Sendable {
     var address: String? { task.networks.first?.addresses.first.map { String($0.prefix { $0 != "/" }) } }
     var subnet: IPv4Block? { task.networks.first?.addresses.first.flatMap { IPv4Block($0) } }
     var networkID: String? { task.networks.first?.networkID }
+    /// The DNS servers that the user has requested.
+    var nameservers: [String]? { task.spec.container?.dns?.nameservers.nonEmpty }
 
     /// Returns true if the engine should have created the container by now.
     func isOverdue(at now: ContinuousClock.Instant) -> Bool { containerID == nil && since + Self.creationTimeout <= now }

@@ -91,10 +91,11 @@ extension Worker {
     /// Returns the IDs of the networks in which a container has a reservation.
     public func attachedNetworks(of container: String) -> Set<String> { Set(attachments(of: container).compactMap(\.networkID)) }
 
-    /// Returns the DNS servers that a container was created with; nil unless `server` is this node's, in their place.
+    /// Returns the DNS servers that a container was created with; nil unless `server` is or was this node's, in their place.
     public func nameservers(of container: String, behind server: String) -> [String]? {
+        if let former = formerAttachments[container]?[server] { return former.nameservers ?? [] }
         guard nodeNetworks.networks.values.contains(where: { $0.address.hasPrefix(server + "/") }) else { return nil }
-        return attachments(of: container).lazy.compactMap { $0.task.spec.container?.dns?.nameservers.nonEmpty }.first ?? []
+        return attachments(of: container).lazy.compactMap(\.nameservers).first ?? []
     }
 
     /// Reports a container's name and whether it runs, and completes the set-up of its networks if it does.
@@ -155,9 +156,11 @@ extension Worker {
             var endpoints: [ContainerEndpoint] = []
             for attachment in attachments(of: found.id) { endpoints += try await networks.endpoints(of: attachment.task) ?? [] }
             let configured = (found.host?.nameservers ?? []).compactMap { IPv4Address($0) }
+            let former = configured.first.flatMap { formerAttachments[found.id]?["\($0)"] }
+            let upstreams = former?.nameservers?.compactMap { IPv4Address($0) } ?? ResolverFile.remoteServers()
             let redirection = NameRedirection(
-                namespace: namespace, configured: configured, endpoints: endpoints, left: left,
-                upstreams: ResolverFile.remoteServers(), engine: engine)
+                namespace: namespace, configured: configured, endpoints: endpoints, left: former?.subnet ?? left,
+                upstreams: upstreams, engine: engine)
             // A container that returns to its server's network still has the rules from when it left.
             let hasReturned = configured.contains { joined?.contains($0) == true }
             guard left != nil || hasReturned || !redirection.table.isEmpty else { return }
@@ -203,6 +206,7 @@ extension Worker {
             $0.containerID == container && !$0.isReleased && (network == nil || $0.networkID == network)
         }.map(\.task.id)
         for id in ids { release(id) }
+        if network == nil { formerAttachments[container] = nil }
         return ids
     }
 
@@ -210,9 +214,12 @@ extension Worker {
     ///
     /// - Returns: the IDs of the released attachments.
     public func disconnected(_ container: String, from network: String) async -> [String] {
-        let subnet = attachments(of: container).first { $0.networkID == network }?.subnet
+        let attachment = attachments(of: container).first { $0.networkID == network }
+        if let attachment, let server = nodeNetworks.networks[network]?.address.prefix(while: { $0 != "/" }) {
+            formerAttachments[container, default: [:]][String(server)] = attachment
+        }
         let ids = release(container: container, from: network)
-        await follow(container, left: subnet)
+        await follow(container, left: attachment?.subnet)
         return ids
     }
 
@@ -316,6 +323,7 @@ extension Worker {
         let known = attachments.filter { !$0.value.isReleased }
         let containers = try await engine.attachableContainers()
         let byID = Dictionary(containers.map { ($0.id, $0) }) { first, _ in first }
+        formerAttachments = formerAttachments.filter { byID[$0.key] != nil }
         for (id, attachment) in known {
             if let containerID = attachment.containerID {
                 guard let container = byID[containerID] else {

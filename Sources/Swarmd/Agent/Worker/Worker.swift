@@ -61,6 +61,8 @@ public actor Worker {
     private var publications = 0
     /// Address reservations of standalone containers, by ID.
     var attachments: [String: Attachment] = [:]
+    /// The attachments that were disconnected, by container and by this node's address there, which may remain its DNS server.
+    var formerAttachments: [String: [String: Attachment]] = [:]
     let attachmentSignals: AsyncStream<Void>
     let attachmentSignal: AsyncStream<Void>.Continuation
     /// True once this process has received a complete assignment. Tasks that are not in it are orphans.

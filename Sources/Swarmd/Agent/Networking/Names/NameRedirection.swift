@@ -21,8 +21,8 @@ public struct NameRedirection: Sendable, Equatable {
     /// - Parameters:
     ///   - configured: the container's DNS servers; empty if it uses the node's.
     ///   - endpoints: its addresses in swarm networks.
-    ///   - left: the subnet of a network that it has just left.
-    ///   - upstreams: the node's DNS servers.
+    ///   - left: the subnet of a network that it has left.
+    ///   - upstreams: the DNS servers for other names: the user's, or the node's.
     ///   - engine: the resolver to relay to, if the container has no DNS servers.
     init(
         namespace: String, configured: [IPv4Address], endpoints: [ContainerEndpoint], left: IPv4Block?,

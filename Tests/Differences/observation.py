@@ -64,8 +64,9 @@ class Observation:
         for kind in ("secret", "config"):
             for item in others[kind]:
                 self._add(f"{kind} {item['Spec']['Name']}", item["Spec"])
-        self._add("swarm", swarm.get("manager", "/swarm")["Spec"])
-        self._add_services()
+        spec = swarm.get("manager", "/swarm")["Spec"]
+        self._add("swarm", spec)
+        self._add_services(history=spec["Orchestration"].get("TaskHistoryRetentionLimit", 0))
         self._add_networks()
         self._add_containers()
         self._add_events(since)
@@ -132,7 +133,7 @@ class Observation:
         elif value:
             self.facts[path].add(self.normalized(json.dumps(value)))
 
-    def _add_services(self) -> None:
+    def _add_services(self, history: int) -> None:
         for service in self._services:
             name = service["Spec"]["Name"]
             places = service["Endpoint"].get("VirtualIPs", [])
@@ -146,10 +147,11 @@ class Observation:
                 latest = [task for task in current if task["JobIteration"] == service["JobStatus"]["JobIteration"]]
                 self._add(f"former runs of the global job {name}", len(current) - len(latest))
                 current = latest
-            newest = {slot(task): task for task in sorted(current, key=lambda task: datetime.fromisoformat(task["CreatedAt"]))}
-            replaced = [task for task in current if task["Status"]["State"] == "pending" and task is not newest[slot(task)]]
+            replaced = beyond(1, current, "pending")
             self._add(f"replaced pending tasks {name}", len(replaced))
-            current = [task for task in current if task not in replaced]
+            surplus = beyond(max(history, 1), current, "complete")
+            self._add(f"completed tasks beyond the history limit {name}", len(surplus))
+            current = [task for task in current if task not in replaced + surplus]
             self._add(f"tasks {name}", Counter(task["Status"]["State"] for task in current))
             origin = " with the deprecated field" if service["Spec"].get("Networks") else ""
             for task in current:
@@ -282,6 +284,14 @@ class Observation:
 def slot(task: Any) -> str:
     """Returns what a task shares with its replacements: a number, or the node in a global service."""
     return str(task.get("Slot") or task.get("NodeID"))
+
+
+def beyond(count: int, tasks: list[Any], state: str) -> list[Any]:
+    """Returns the tasks in a state that are not among the newest `count` of their slot."""
+    slots = defaultdict(list)
+    for task in sorted(tasks, key=lambda task: datetime.fromisoformat(task["CreatedAt"])):
+        slots[slot(task)].append(task)
+    return [task for members in slots.values() for task in members[:-count] if task["Status"]["State"] == state]
 
 
 def owner(container: Any) -> str:

@@ -54,6 +54,17 @@ struct NodesAttachableNameTests {
             """)
         await expect("back", on: worker, finds: "aside", outside)
 
+        // Only the first of these addresses has a DNS server.
+        for (name, server) in [("served", "10.77.0.1"), ("unserved", "10.77.0.250")] {
+            try await worker.sh(
+                """
+                set -e; docker run -d --name dns-\(name) --network shared --dns \(server) \(Self.sleeper)
+                docker network connect side dns-\(name); docker network disconnect shared dns-\(name)
+                """)
+        }
+        await expect("dns-served", on: worker, finds: "aside", outside)
+        #expect(try await !finds(outside, in: "dns-unserved", on: worker))
+
         try await worker.sh(
             "docker run -d --name plain \(Self.sleeper) && docker network connect shared plain && docker swarm leave")
         for container in ["early", "plain"] { await expect(container, on: worker, finds: outside) }

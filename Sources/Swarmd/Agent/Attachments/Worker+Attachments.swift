@@ -51,8 +51,7 @@ extension Worker {
         attachment.task.status = TaskRecord.Status(
             state: .running, timestamp: now(), message: "started", container: SwarmTask.ContainerStatus(id: container, pid: 0))
         save(attachment)
-        guard let found = try? await engine.inspect(container) else { return }
-        await follow(found, joined: attachment.subnet)
+        await follow(container, joined: attachment.subnet)
     }
 
     /// Checks that no container on another node runs with an address of this one. The engine checks those on this node.
@@ -100,10 +99,19 @@ extension Worker {
 
     /// Reports a container's name and whether it runs, and completes the set-up of its networks if it does.
     ///
-    /// - Parameter left: the subnet of a network that it has just left.
-    public func follow(_ container: String, left: IPv4Block? = nil) async {
-        guard left != nil || !attachments(of: container).isEmpty, let found = try? await engine.inspect(container) else { return }
-        await follow(found, left: left)
+    /// - Parameter joined: the subnet of a network that it has just joined.
+    public func follow(_ container: String, joined: IPv4Block? = nil) async {
+        guard !attachments(of: container).isEmpty, let found = try? await engine.inspect(container) else { return }
+        await follow(found, joined: joined)
+    }
+
+    /// Repairs the names of a container that has left a network. That network's DNS server may stay in its configuration.
+    private func follow(_ container: String, left attachment: Attachment) async {
+        if let network = attachment.networkID.flatMap({ nodeNetworks.networks[$0] }) {
+            formerAttachments[container, default: [:]][String(network.address.prefix { $0 != "/" })] = attachment
+        }
+        guard let found = try? await engine.inspect(container) else { return }
+        await follow(found, left: attachment.subnet)
     }
 
     /// Adapts a container to a local network that it has joined or left.
@@ -157,7 +165,7 @@ extension Worker {
             for attachment in attachments(of: found.id) { endpoints += try await networks.endpoints(of: attachment.task) ?? [] }
             let configured = (found.host?.nameservers ?? []).compactMap { IPv4Address($0) }
             let former = configured.first.flatMap { formerAttachments[found.id]?["\($0)"] }
-            let upstreams = former?.nameservers?.compactMap { IPv4Address($0) } ?? ResolverFile.remoteServers()
+            let upstreams = (former?.nameservers?.compactMap { IPv4Address($0) }).nonEmpty ?? ResolverFile.remoteServers()
             let redirection = NameRedirection(
                 namespace: namespace, configured: configured, endpoints: endpoints, left: former?.subnet ?? left,
                 upstreams: upstreams, engine: engine)
@@ -215,11 +223,8 @@ extension Worker {
     /// - Returns: the IDs of the released attachments.
     public func disconnected(_ container: String, from network: String) async -> [String] {
         let attachment = attachments(of: container).first { $0.networkID == network }
-        if let attachment, let server = nodeNetworks.networks[network]?.address.prefix(while: { $0 != "/" }) {
-            formerAttachments[container, default: [:]][String(server)] = attachment
-        }
         let ids = release(container: container, from: network)
-        await follow(container, left: attachment?.subnet)
+        if let attachment { await follow(container, left: attachment) } else { await follow(container) }
         return ids
     }
 
@@ -263,7 +268,7 @@ extension Worker {
                     continue
                 }
                 try await engine.disconnect(container, from: network)
-                await follow(container, left: attachment.subnet)
+                await follow(container, left: attachment)
             }
         } catch {
             logger.warning("cannot disconnect container from its network", metadata: ["error": "\(error)"])
@@ -330,10 +335,13 @@ extension Worker {
                     release(id)
                     continue
                 }
-                // The container was disconnected through the engine itself.
-                let hasLeft = container.state == "running" && !attachment.isHeld(by: container)
-                if hasLeft { release(id) }
-                await follow(containerID, left: hasLeft ? attachment.subnet : nil)
+                if container.state == "running", !attachment.isHeld(by: container) {
+                    // The container was disconnected through the engine itself.
+                    release(id)
+                    await follow(containerID, left: attachment)
+                } else {
+                    await follow(containerID)
+                }
             } else if let container = containers.first(where: {
                 attachment.isHeld(by: $0) && !isAttached($0.id, like: attachment)
             }) {

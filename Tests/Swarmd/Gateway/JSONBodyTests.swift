@@ -38,6 +38,12 @@ import Testing
         #expect(spec.labels == ["b": "2", "c": "3"])
     }
 
+    @Test func `an edit of a repeated field leaves nothing that overrides it`() throws {
+        var value = try JSONParser.parse(#"{"HostConfig":{"Dns":["a"],"DNS":["b"]},"hostConfig":{"Init":true}}"#.utf8)
+        value[field: "HostConfig"]?[field: "Dns"] = .array([.string("c")])
+        #expect(value.text == #"{"HostConfig":{"Dns":["c"],"Init":true}}"#)
+    }
+
     @Test func `the last of repeated fields counts`() throws {
         let spec: SwarmDataSpec = try Self.decode(
             #"{"Name":"a","name":"b","Labels":{"x":"1","x":"2"},"Data":"eA==","Data":null}"#)

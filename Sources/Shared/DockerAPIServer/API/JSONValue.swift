@@ -209,14 +209,21 @@ extension JSONValue {
         set { replaceMember(members.lastIndex { $0.name == name }, name, with: newValue) }
     }
 
-    /// A field of a client's request. As in the engine, its name matches in any case if no member has exactly this name.
+    /// A field of a client's request. As in the engine, its name matches in any case, and may be repeated.
     package subscript(field name: String) -> JSONValue? {
-        get { fieldIndex(name).map { members[$0].value } }
-        set { replaceMember(fieldIndex(name), name, with: newValue) }
+        get { Self.merging(members.filter { $0.name.lowercased() == name.lowercased() }.map(\.value)) }
+        set {
+            let first = members.firstIndex { $0.name.lowercased() == name.lowercased() }
+            let kept = members.enumerated().filter { $0 == first || $1.name.lowercased() != name.lowercased() }
+            if first != nil { self = .object(kept.map(\.element)) }
+            replaceMember(first, name, with: newValue)
+        }
     }
 
-    private func fieldIndex(_ name: String) -> Int? {
-        members.lastIndex { $0.name == name } ?? members.lastIndex { $0.name.lowercased() == name.lowercased() }
+    /// Returns the value of a repeated field: the last one, or one object with the members of all objects at the end.
+    package static func merging(_ values: [JSONValue]) -> JSONValue? {
+        let objects = values.reversed().prefix { if case .object = $0 { true } else { false } }
+        return objects.count > 1 ? .object(objects.reversed().flatMap(\.members)) : values.last
     }
 
     private mutating func replaceMember(_ index: Int?, _ name: String, with value: JSONValue?) {

@@ -63,14 +63,8 @@ private struct Fields<Key: CodingKey>: KeyedDecodingContainerProtocol {
     let codingPath: [any CodingKey]
 
     init(_ members: [(name: String, value: JSONValue)], _ codingPath: [any CodingKey]) {
-        values = Dictionary(grouping: members) { Self.folded($0.name) }.compactMapValues { Self.merged($0.map(\.value)) }
+        values = Dictionary(grouping: members) { Self.folded($0.name) }.compactMapValues { JSONValue.merging($0.map(\.value)) }
         self.codingPath = codingPath
-    }
-
-    /// Returns the last value, or one object with the members of all objects at the end.
-    private static func merged(_ values: [JSONValue]) -> JSONValue? {
-        let objects = values.reversed().prefix { if case .object = $0 { true } else { false } }
-        return objects.count > 1 ? .object(objects.reversed().flatMap(\.members)) : values.last
     }
 
     /// Only the keys of dictionaries can have any name.

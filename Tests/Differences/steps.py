@@ -93,7 +93,7 @@ class Typist:
             repeats = self._random.random() < 0.15
             draw = self._random.choices([kind for _, kind in kinds], [weight for weight, _ in kinds])[0]
             steps.append(steps[-1] if repeats else draw())
-        return steps
+        return steps + (self._move_container() if self._random.random() < 0.1 else [])
 
     def _one(self, *choices: str) -> str:
         return self._random.choice(choices)
@@ -188,6 +188,18 @@ class Typist:
         if self._random.random() < 0.25:
             return Step(role, f"{WITH_LOCAL_NETWORK}docker network {verb}", (), f"n3 {name}")
         return Step(role, f"docker network {verb}", self._some(f"network {verb}", 1), f"{self._old(NETWORKS)} {name}")
+
+    def _move_container(self) -> list[Step]:
+        """Returns steps in which one container joins and leaves networks in turn. Single draws seldom form such a chain."""
+        role, first = self._one(*ROLES), self._one("n1", "n1", "n3")
+        steps = [] if "n2" in self._created else [self._create_network(), self._create_service()]
+        run = f"{WITH_LOCAL_NETWORK}docker run -d --name c3 --network {first}"
+        steps.append(Step(role, run, self._maybe(0.2, "dns"), f"busybox {shlex.join(SERVER)}"))
+        joined = {first}
+        for network in self._random.choices([*NETWORKS, "n3"], k=6):
+            steps.append(Step(role, f"docker network {'disconnect' if network in joined else 'connect'}", (), f"{network} c3"))
+            joined ^= {network}
+        return steps
 
     def _stack(self) -> Step:
         if "st" in self._created and self._random.random() < 0.2:

@@ -76,6 +76,8 @@ class Comparison:
             since = time.time()
             results = self._run(step)
             after, differences = self._settle(step, results, before, since, known)
+            if before and after and shows_choice_of_nodes(before, after):
+                return
             for difference in differences:
                 if self._is_new(difference, known):
                     known.add(difference.kind)
@@ -150,6 +152,14 @@ class Comparison:
             return tuple(threads.map(work, self._swarms))
 
 
+def shows_choice_of_nodes(before: tuple[Observation, ...], after: tuple[Observation, ...]) -> bool:
+    """Returns True if a drained node has had different tasks in the two swarms, and the other node is paused and cannot take them."""
+    ours, dockers = (observation.availability for observation in after)
+    if ours != dockers or "pause" not in ours.values():
+        return False
+    return any(state == "drain" and before[0].services_on(role) != before[1].services_on(role) for role, state in ours.items())
+
+
 def add_command(after: Observation, step: Step, result: Result, before: Observation) -> None:
     """Adds a command's status and output, the containers that it leaves, and the tasks that it has created."""
     line = step.line.removeprefix(WITH_LOCAL_NETWORK)
@@ -158,7 +168,7 @@ def add_command(after: Observation, step: Step, result: Result, before: Observat
     output = result.output.partition("[signal SIG")[0]
     # Lines of several objects or nodes come in any order.
     lines = sorted(filter(None, map(canonical, after.normalized(before.named(output)).splitlines())))
-    place = " on an unavailable node" if step.role in after.unavailable else ""
+    place = " on an unavailable node" if after.availability.get(step.role) in ("pause", "drain") else ""
     after.facts[f"command {verb[0] if verb else step.line}"] = {f"{result.status} {lines}{place} leaves {after.standalone}"}
     if step.command.startswith("docker service") or "docker stack" in step.command or "engine/services/" in step.line:
         for service, count in Counter(name for task, name in after.tasks.items() if task not in before.tasks).items():

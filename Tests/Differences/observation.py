@@ -57,7 +57,7 @@ class Observation:
             if listed["State"] == "running" or "com.docker.swarm.task.id" not in listed["Labels"]
         ]
         #: The nodes that are paused or drained.
-        self.unavailable = {node["Description"].get("Hostname") for node in others["node"] if node["Spec"]["Availability"] != "active"}
+        self.availability: dict[str, str] = {node["Description"].get("Hostname"): node["Spec"]["Availability"] for node in others["node"]}
         for node in others["node"]:
             shown = {"Spec": node["Spec"], "Status": node["Status"], "ManagerStatus": node.get("ManagerStatus")}
             self._add(f"node {node['Description'].get('Hostname')}", shown)
@@ -102,6 +102,11 @@ class Observation:
     def tasks(self) -> dict[str, str]:
         """The name of each task's service, by the task's ID."""
         return {task["ID"]: self._names[task["ServiceID"]] for task in self._tasks if task["ServiceID"] in self._names}
+
+    def services_on(self, role: str) -> Counter[str]:
+        """Returns the number of each service's running tasks on a node."""
+        running = (owner(container) for place, container in self._containers if place == role and container["State"]["Running"])
+        return Counter(name for name in running if name not in self.standalone)
 
     @property
     def standalone(self) -> list[str]:
@@ -149,7 +154,7 @@ class Observation:
                 current = latest
             replaced = beyond(1, current, "pending")
             self._add(f"replaced pending tasks {name}", len(replaced))
-            surplus = beyond(max(history, 1), current, "complete")
+            surplus = beyond(max(history, 1), current, "complete") if history >= 0 else []
             self._add(f"completed tasks beyond the history limit {name}", len(surplus))
             current = [task for task in current if task not in replaced + surplus]
             self._add(f"tasks {name}", Counter(task["Status"]["State"] for task in current))

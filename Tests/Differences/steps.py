@@ -151,7 +151,8 @@ class Typist:
         usual: tuple[str, ...] = self._random.choice([(), (f"--network {network}",), (f"--network name={network},alias=db",)])
         usual += self._maybe(0.3, "mode") + self._maybe(0.4, "publish") + ("--update-monitor 1s", "--rollback-monitor 1s")
         options = self._some("service create", 4, usual)
-        program = ["echo", "done"] if any(option.endswith("-job'") for option in options) else SERVER
+        mode = next((option for option in reversed(options) if option.startswith("--mode ")), "")
+        program = ["echo", "done"] if mode.endswith("-job'") else SERVER
         return Step("manager", f"docker service create -d --name {name}", options, f"busybox {shlex.join(program)}")
 
     def _create_host_service(self) -> Step:

@@ -77,3 +77,8 @@ public struct IPPrefix: Sendable, Hashable, CustomStringConvertible {
 
     public var description: String { "\(address)/\(length)" }
 }
+
+extension String {
+    /// The address in a text such as `10.0.1.5/24`. A text without a prefix length stays as it is.
+    public var withoutPrefixLength: String { String(prefix { $0 != "/" }) }
+}

@@ -26,7 +26,7 @@ struct Attachment: Sendable {
     var isReleased: Bool { task.status.state.isTerminal }
 
     /// Without the prefix length.
-    var address: String? { task.networks.first?.addresses.first.map { String($0.prefix { $0 != "/" }) } }
+    var address: String? { task.networks.first?.addresses.first?.withoutPrefixLength }
     var subnet: IPv4Block? { task.networks.first?.addresses.first.flatMap { IPv4Block($0) } }
     var networkID: String? { task.networks.first?.networkID }
     /// The DNS servers that the user has requested.

@@ -108,7 +108,7 @@ extension Worker {
     /// Repairs the names of a container that has left a network. That network's DNS server may stay in its configuration.
     private func follow(_ container: String, left attachment: Attachment) async {
         if let network = attachment.networkID.flatMap({ nodeNetworks.networks[$0] }) {
-            formerAttachments[container, default: [:]][String(network.address.prefix { $0 != "/" })] = attachment
+            formerAttachments[container, default: [:]][network.address.withoutPrefixLength] = attachment
         }
         guard let found = try? await engine.inspect(container) else { return }
         await follow(found, left: attachment.subnet)

@@ -1,4 +1,5 @@
 import DockerAPI
+import IPAddresses
 import SwarmModel
 
 /// Describes networks on worker nodes, which know only the networks they are in.
@@ -31,7 +32,7 @@ extension NodeNetworks {
         for (key, service) in services where key.network == network.id {
             let members = endpoints.values.filter { $0.networkID == network.id && $0.serviceID == service.id }
             infos[service.name] = NetworkResource.ServiceInfo(
-                virtualIP: service.virtualIP.map(Self.withoutLength) ?? "",
+                virtualIP: service.virtualIP?.withoutPrefixLength ?? "",
                 ports: network.isIngress
                     ? service.ports.filter { $0.publishMode != "host" }.map {
                         "Target: \($0.target ?? 0), Publish: \($0.published ?? 0)"
@@ -41,13 +42,11 @@ extension NodeNetworks {
                     let host = peers[Key(network.id, member.nodeID)]?.underlay ?? ""
                     return NetworkResource.TaskInfo(
                         name: member.taskName, endpointID: member.taskID,
-                        address: member.addresses.first.map(Self.withoutLength) ?? "", info: ["Host IP": host])
+                        address: member.addresses.first?.withoutPrefixLength ?? "", info: ["Host IP": host])
                 })
         }
         return infos
     }
-
-    private static func withoutLength(_ address: String) -> String { String(address.prefix { $0 != "/" }) }
 }
 
 extension Worker {

@@ -1,4 +1,5 @@
 import DockerAPI
+import IPAddresses
 import Orchestration
 import SwarmModel
 
@@ -46,7 +47,7 @@ extension Control {
             let address = service.endpoint?.virtualIPs?.first { $0.networkID == network.id }?.address
             guard address != nil || !members.isEmpty else { continue }
             services[service.name] = NetworkResource.ServiceInfo(
-                virtualIP: address.map(Self.withoutLength) ?? "",
+                virtualIP: address?.withoutPrefixLength ?? "",
                 ports: network.isIngress
                     ? (service.endpoint?.ports ?? []).filter { !$0.isHost }.map {
                         "Target: \($0.target ?? 0), Publish: \($0.published ?? 0)"
@@ -54,13 +55,11 @@ extension Control {
                     : [],
                 tasks: members.sorted { $0.0.name < $1.0.name }.map { task, address in
                     NetworkResource.TaskInfo(
-                        name: task.name, endpointID: task.id, address: Self.withoutLength(address),
+                        name: task.name, endpointID: task.id, address: address.withoutPrefixLength,
                         info: ["Host IP": task.nodeID.flatMap { state.nodes[$0] }?.value.address ?? ""])
                 })
         }
         resource.services = services
         return resource
     }
-
-    private static func withoutLength(_ address: String) -> String { String(address.prefix { $0 != "/" }) }
 }

@@ -187,6 +187,19 @@ import Testing
         #expect(try await control.service("web").spec.taskTemplate.networks == networks)
     }
 
+    @Test func `a network that is named twice keeps the aliases and options of both`() async throws {
+        let front = try await make("front")
+        try await fixture.create("web") {
+            $0.taskTemplate.networks = [
+                .init(target: "front", aliases: ["www"], driverOptions: ["a": "1"]),
+                .init(target: front, aliases: ["shop", "www"], driverOptions: ["a": "2", "b": "2"]),
+            ]
+        }
+        #expect(
+            try await control.service("web").spec.taskTemplate.networks
+                == [.init(target: front, aliases: ["www", "shop"], driverOptions: ["a": "1", "b": "2"])])
+    }
+
     @Test func `an update may leave out the empty fields of a network`() async throws {
         let front = try await make("front")
         try await fixture.create("web") { $0.networks = [.init(target: front, aliases: [], driverOptions: [:])] }

@@ -161,9 +161,21 @@ extension ClusterState {
                 }
                 attachment.target = network.id
             }
-            if !resolved.contains(where: { $0.target == attachment.target }) { resolved.append(attachment) }
+            if let index = resolved.firstIndex(where: { $0.target == attachment.target }) {
+                resolved[index].merge(attachment)
+            } else {
+                resolved.append(attachment)
+            }
         }
         return resolved
+    }
+}
+
+extension NetworkAttachmentConfig {
+    /// Adds the aliases and options that another entry for the same network has.
+    fileprivate mutating func merge(_ other: NetworkAttachmentConfig) {
+        for alias in other.aliases ?? [] where aliases?.contains(alias) != true { aliases = (aliases ?? []) + [alias] }
+        if let options = other.driverOptions { driverOptions = options.merging(driverOptions ?? [:]) { _, own in own } }
     }
 }
 

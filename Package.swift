@@ -199,10 +199,12 @@ let package = Package(
             name: "SwarmAgent",
             dependencies: [
                 "DockerAPIClient", "SwarmSecurity", "SwarmModel", "SwarmRPC", "SwarmSupport", "NameService", "Netlink",
-                "NFTables", "GoTemplate", "CMount", "DockerAPI", "IPAddresses", .product(name: "NIOHTTP1", package: "swift-nio"),
+                "NFTables", "GoTemplate", "CMount", "CFanotify", "DockerAPI", "IPAddresses",
+                .product(name: "NIOHTTP1", package: "swift-nio"),
             ] + nio + logging,
             path: "Sources/Swarmd/Agent", swiftSettings: settings),
         .systemLibrary(name: "CMount", path: "Sources/Swarmd/CMount"),
+        .systemLibrary(name: "CFanotify", path: "Sources/Swarmd/CFanotify"),
         .target(
             name: "NameService", dependencies: ["SwarmModel", "IPAddresses"] + nio + logging,
             path: "Sources/Swarmd/Network/NameService",

@@ -54,6 +54,18 @@ struct NodesAttachableNameTests {
             """)
         await expect("back", on: worker, finds: "aside", outside)
 
+        // Swarm mode drops `brief` although a stopped container is in it, and then refuses the connection.
+        if orchestrator == .swarmd {
+            try await manager.sh("docker network create -d overlay --attachable brief")
+            try await worker.sh(
+                """
+                set -e; docker create --name stopped --network brief \(Self.sleeper)
+                docker run -d --name moved --network brief \(Self.sleeper)
+                docker network disconnect brief moved; sleep 3; docker network connect shared moved
+                """)
+            await expect("moved", on: worker, finds: "tasks.web")
+        }
+
         // Only the first of these addresses has a DNS server.
         for (name, server) in [("served", "10.77.0.1"), ("unserved", "10.77.0.250")] {
             try await worker.sh(
@@ -72,6 +84,33 @@ struct NodesAttachableNameTests {
         if orchestrator == .swarmd { await expect("early", on: worker, finds: "aside") }
     }
 
+    /// Programs such as nginx resolve names once, and end if that fails.
+    @Test(arguments: Orchestrator.underTest)
+    func `a connected container finds services with the first query of each start`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1)
+        let manager = cluster[1]
+        try await manager.sh(
+            """
+            set -e; docker network create -d overlay --attachable shared; docker network create side; docker pull -q busybox
+            docker service create -d --name web --network shared whoami
+            """)
+        try await cluster.running(1, of: "web")
+        let ask = "busybox sh -c 'wget -qO /dev/null -T 20 http://tasks.web/ && echo found || echo missed; exit 1'"
+        for options in ["", "--network side", "--dns 10.77.0.1"] {
+            // The engine itself begins the second and the third start.
+            try await manager.sh(
+                """
+                set -e; docker create --name asker --restart on-failure:2 \(options) \(ask)
+                docker network connect shared asker; docker start asker
+                """)
+            try await eventually("the container has run three times") {
+                try await manager.sh("docker logs asker 2>/dev/null").split(separator: "\n").count == 3
+            }
+            #expect(try await manager.sh("docker logs asker 2>/dev/null") == "found\nfound\nfound", "\(options)")
+            try await manager.sh("docker rm -f asker")
+        }
+    }
+
     @Test(arguments: Orchestrator.underTest)
     func `containers find links, and those that were renamed or copied`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
@@ -79,6 +118,7 @@ struct NodesAttachableNameTests {
         try await manager.sh(
             """
             set -e; docker network create -d overlay --attachable shared; docker service create -d --name web --network shared whoami
+            docker service create -d --name twice --network shared --network name=shared,alias=again whoami
             docker run -d --name early --network shared --link web:site --link second:peer \(Self.sleeper)
             docker run -d --name late \(Self.sleeper); docker network connect --link web:page shared late
             """)
@@ -90,7 +130,7 @@ struct NodesAttachableNameTests {
             docker run -d --network shared \(Self.sleeper)
             """)
         let generated = try await worker.sh("docker ps -l -f is-task=false --format '{{.Names}}'")
-        await expect("early", on: manager, finds: "site", "second", "peer", generated)
+        await expect("early", on: manager, finds: "site", "second", "peer", "again", generated)
         await expect("late", on: manager, finds: "page")
         for name in ["first", "site"] { #expect(try await !finds(name, in: "late", on: manager)) }
         // Swarm mode 26 cannot rename a container that runs.

@@ -12,6 +12,15 @@ extension EngineClient {
         return try await send(request).decode([AttachableContainer].self)
     }
 
+    /// Returns the folder in which the engine keeps its files.
+    func dataFolder() async throws -> String {
+        struct Info: Decodable {
+            var folder: String
+            enum CodingKeys: String, CodingKey { case folder = "DockerRootDir" }
+        }
+        return try await send(Request(.GET, "/info")).decode(Info.self).folder
+    }
+
     /// Disconnects a container from a network. Succeeds if it is not connected.
     func disconnect(_ container: String, from network: String) async throws {
         struct Body: Encodable {

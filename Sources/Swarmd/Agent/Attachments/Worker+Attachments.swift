@@ -143,13 +143,46 @@ extension Worker {
             save(attachment)
         }
         if isComplete, !own.isEmpty { await publishNetworks() }
-        guard found.state.pid > 0 else { return }
-        if let entry, entry.task.networks.contains(where: hasNames) {
-            await entry.runner.redirectNames(of: found, isEnding: hasLocalNetworks)
-        } else {
-            await redirectNames(of: found, joined: joined, left: left, engine: resolver)
+        if found.state.pid > 0 {
+            if let entry, entry.task.networks.contains(where: hasNames) {
+                await entry.runner.redirectNames(of: found, isEnding: hasLocalNetworks)
+            } else {
+                await redirectNames(of: found, joined: joined, left: left, engine: resolver)
+            }
+            correctAddresses(of: found)
         }
-        correctAddresses(of: found)
+        // The container of a task starts only once.
+        if entry == nil { await updateGate(for: found) }
+    }
+
+    /// Lets a container's programs continue, and holds those of its next start if it needs a redirection. See `ResolverGate`.
+    private func updateGate(for found: ContainerInspection) async {
+        do {
+            if engineFolder == nil, needsRedirection(found) { engineFolder = try await engine.dataFolder() }
+            guard let engineFolder, needsRedirection(found) else { return resolverGate.forget(found.id) }
+            try resolverGate.watch(
+                found.id, file: "\(engineFolder)/containers/\(found.id)/resolv.conf", process: found.state.pid)
+        } catch {
+            resolverGate.forget(found.id)
+            logger.warning(
+                "a container's first queries may find no services", metadata: ["container": "\(found.id)", "error": "\(error)"])
+        }
+    }
+
+    /// Returns true if a container is in overlay networks, but was not created with the DNS server of one of them.
+    private func needsRedirection(_ found: ContainerInspection) -> Bool {
+        let overlays = attachments(of: found.id).filter { $0.address != nil }
+        let configured = found.host?.nameservers ?? []
+        return !overlays.isEmpty
+            && overlays.allSatisfy { attachment in
+                let server = attachment.networkID.flatMap { nodeNetworks.networks[$0] }?.address.withoutPrefixLength
+                return server.map { !configured.contains($0) } ?? configured.isEmpty
+            }
+    }
+
+    /// Stops holding the starts of a container without reservations, which nothing would let continue.
+    private func openGate(after attachment: Attachment) {
+        if let container = attachment.containerID, attachments(of: container).isEmpty { resolverGate.forget(container) }
     }
 
     private func hasNames(_ place: TaskRecord.Attachment) -> Bool {
@@ -202,6 +235,7 @@ extension Worker {
         attachment.task.status = TaskRecord.Status(
             state: .shutdown, timestamp: now(), message: "container removed", container: container)
         save(attachment)
+        openGate(after: attachment)
     }
 
     /// Releases the reservations of a container, in one network or in all.
@@ -247,6 +281,7 @@ extension Worker {
         guard let attachment = attachments.removeValue(forKey: id) else { return }
         store.remove(id)
         unreported.remove(id)
+        openGate(after: attachment)
         let keepsPlace = attachment.task.isStoppedContainer && nodeNetworks.networks[attachment.networkID ?? ""] == nil
         Task {
             if !attachment.isReleased, !keepsPlace { await disconnect([attachment]) }
@@ -327,6 +362,8 @@ extension Worker {
     private func resyncAttachments() async throws {
         let known = attachments.filter { !$0.value.isReleased }
         let containers = try await engine.attachableContainers()
+        // The engine may have restarted with other settings.
+        engineFolder = nil
         let byID = Dictionary(containers.map { ($0.id, $0) }) { first, _ in first }
         formerAttachments = formerAttachments.filter { byID[$0.key] != nil }
         for (id, attachment) in known {

@@ -63,6 +63,9 @@ public actor Worker {
     var attachments: [String: Attachment] = [:]
     /// The attachments that were disconnected, by container and by this node's address there, which may remain its DNS server.
     var formerAttachments: [String: [String: Attachment]] = [:]
+    let resolverGate = ResolverGate(timeout: Timeouts.ofThisHost.engine)
+    /// The engine's `data-root`; nil until it is needed.
+    var engineFolder: String?
     let attachmentSignals: AsyncStream<Void>
     let attachmentSignal: AsyncStream<Void>.Continuation
     /// True once this process has received a complete assignment. Tasks that are not in it are orphans.

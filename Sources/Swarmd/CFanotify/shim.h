@@ -1,0 +1,2 @@
+// Permission to open files, which the Glibc module leaves out.
+#include <sys/fanotify.h>

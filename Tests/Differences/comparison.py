@@ -71,13 +71,17 @@ class Comparison:
         known = set(known)
         self._both(Swarm.reset)
         before: tuple[Observation, ...] = ()
+        forgotten: set[str] = set()
         for count, step in enumerate(steps, 1):
             self.steps_run += 1
             since = time.time()
             results = self._run(step)
             after, differences = self._settle(step, results, before, since, known)
-            if before and after and shows_choice_of_nodes(before, after):
-                return
+            if before and after:
+                forgotten = forgotten_tasks(before[1], after[1], forgotten)
+                misses_nodes = forgotten and before[1].nodes != after[1].nodes
+                if misses_nodes or misses_ports(before[1], after[1]) or shows_choice_of_nodes(before, after):
+                    return
             for difference in differences:
                 if self._is_new(difference, known):
                     known.add(difference.kind)
@@ -152,6 +156,17 @@ class Comparison:
             return tuple(threads.map(work, self._swarms))
 
 
+def forgotten_tasks(before: Observation, after: Observation, known: set[str]) -> set[str]:
+    """Returns the pending tasks that have outlasted an update. Docker's scheduler drops them, so only swarmd's follow a change of nodes."""
+    earlier = before.unplaced
+    return {task for task, specs in after.unplaced.items() if task in known or earlier.get(task, specs) != specs}
+
+
+def misses_ports(before: Observation, after: Observation) -> bool:
+    """Returns True if Docker has kept a task with former ports, because it also has a former placement."""
+    return any(before.endpoints.get(service) != after.endpoints.get(service) for service in after.with_former_placement)
+
+
 def shows_choice_of_nodes(before: tuple[Observation, ...], after: tuple[Observation, ...]) -> bool:
     """Returns True if a drained node has had different tasks in the two swarms, and the other node is paused and cannot take them."""
     ours, dockers = (observation.availability for observation in after)
@@ -168,11 +183,12 @@ def add_command(after: Observation, step: Step, result: Result, before: Observat
     output = result.output.partition("[signal SIG")[0]
     # Lines of several objects or nodes come in any order.
     lines = sorted(filter(None, map(canonical, after.normalized(before.named(output)).splitlines())))
-    place = " on an unavailable node" if after.availability.get(step.role) in ("pause", "drain") else ""
+    place = " beside stopped containers" if step.command.endswith("network connect") and after.has_stopped_containers(step.role) else ""
+    place += " on an unavailable node" if after.availability.get(step.role) in ("pause", "drain") else ""
     after.facts[f"command {verb[0] if verb else step.line}"] = {f"{result.status} {lines}{place} leaves {after.standalone}"}
     if step.command.startswith("docker service") or "docker stack" in step.command or "engine/services/" in step.line:
         for service, count in Counter(name for task, name in after.tasks.items() if task not in before.tasks).items():
-            after.facts[f"new tasks {service}"] = {str(count)}
+            after.facts[f"new {'oversized ' if service in after.oversized else ''}tasks {service}"] = {str(count)}
 
 
 def canonical(line: str) -> str:

@@ -56,8 +56,9 @@ class Observation:
             for listed in swarm.get(role, "/containers/json?all=1")
             if listed["State"] == "running" or "com.docker.swarm.task.id" not in listed["Labels"]
         ]
-        #: The nodes that are paused or drained.
-        self.availability: dict[str, str] = {node["Description"].get("Hostname"): node["Spec"]["Availability"] for node in others["node"]}
+        #: The spec of each node, by its role.
+        self.nodes: dict[str, Any] = {node["Description"].get("Hostname"): node["Spec"] for node in others["node"]}
+        self.availability: dict[str, str] = {role: spec["Availability"] for role, spec in self.nodes.items()}
         for node in others["node"]:
             shown = {"Spec": node["Spec"], "Status": node["Status"], "ManagerStatus": node.get("ManagerStatus")}
             self._add(f"node {node['Description'].get('Hostname')}", shown)
@@ -102,6 +103,37 @@ class Observation:
     def tasks(self) -> dict[str, str]:
         """The name of each task's service, by the task's ID."""
         return {task["ID"]: self._names[task["ServiceID"]] for task in self._tasks if task["ServiceID"] in self._names}
+
+    @property
+    def unplaced(self) -> dict[str, Any]:
+        """The present and the previous spec of the service of each task without a node, by the task's ID."""
+        specs = {service["ID"]: (service["Spec"], service.get("PreviousSpec")) for service in self._services}
+        return {
+            task["ID"]: specs.get(task["ServiceID"])
+            for task in self._tasks
+            if task["Status"]["State"] == "pending" and not task.get("NodeID")
+        }
+
+    @property
+    def endpoints(self) -> dict[str, Any]:
+        """The endpoint spec of each service, by its ID."""
+        return {service["ID"]: service["Spec"].get("EndpointSpec") for service in self._services}
+
+    @property
+    def with_former_placement(self) -> set[str]:
+        """The IDs of the services with a task that has outlasted a change of placement."""
+        placements = {service["ID"]: service["Spec"]["TaskTemplate"].get("Placement") for service in self._services}
+        wanted = (task for task in self._tasks if task["DesiredState"] == "running")
+        return {task["ServiceID"] for task in wanted if task["Spec"].get("Placement") != placements.get(task["ServiceID"])}
+
+    @property
+    def oversized(self) -> set[str]:
+        """The names of the global services with a task that reserves more than its node has."""
+        waiting = (task for task in self._tasks if task.get("NodeID") and "insufficient resources" in task["Status"].get("Err", ""))
+        return {self._names.get(task["ServiceID"], "") for task in waiting}
+
+    def has_stopped_containers(self, role: str) -> bool:
+        return any(place == role and not container["State"]["Running"] for place, container in self._containers)
 
     def services_on(self, role: str) -> Counter[str]:
         """Returns the number of each service's running tasks on a node."""

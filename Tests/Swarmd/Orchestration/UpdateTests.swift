@@ -185,6 +185,15 @@ import Testing
         #expect(harness.wanted(.running).map(\.specVersion) == [1, 1])
     }
 
+    @Test func `tasks with a former placement are replaced when the ports change`() {
+        var harness = Self.harness(2, RestartPolicy(condition: "none"))
+        harness.update { $0.taskTemplate.placement = Placement(maxReplicas: 2) }
+        harness.settle()
+        harness.update { $0.endpoint = EndpointSpec(ports: [PortConfig(target: 80, published: 8080, publishMode: "host")]) }
+        harness.settle()
+        #expect(harness.wanted(.running).map(\.specVersion) == [3, 3])
+    }
+
     @Test func `time does not renew used-up attempts`() throws {
         var harness = Self.harness(1, RestartPolicy(delay: 0, maxAttempts: 1, window: 10_000_000_000))
         for _ in 0..<2 {

@@ -58,6 +58,12 @@ final class ResolverGateKernelTests: Sendable {
         }
     }
 
+    @Test func `all users can read a new file`() throws {
+        try makeGate().forget("box")
+        var status = stat()
+        #expect(stat(file, &status) == 0 && status.st_mode & 0o777 == 0o644)
+    }
+
     @Test func `other processes never wait`() async throws {
         let gate = try makeGate()
         processes.inBox.withLock { $0 = [] }

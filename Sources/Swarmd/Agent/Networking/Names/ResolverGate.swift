@@ -61,8 +61,8 @@ final class ResolverGate: Sendable {
         try state.withLock { state in
             let group = try state.group ?? makeGroup()
             state.group = group
-            // The engine writes the file in place, but not before the first start.
-            mknod(file, S_IFREG | 0o644, 0)
+            // The engine writes the file in place, but not before the first start. All users must read it, whatever the umask is.
+            if mknod(file, S_IFREG, 0) == 0 { chmod(file, 0o644) }
             guard fanotify_mark(group.descriptor, UInt32(FAN_MARK_ADD), UInt64(FAN_OPEN_PERM), AT_FDCWD, file) == 0 else {
                 throw Failure(call: "fanotify_mark")
             }

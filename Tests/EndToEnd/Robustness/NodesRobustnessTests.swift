@@ -32,6 +32,14 @@ struct NodesRobustnessTests {
             try await cluster.nodes().filter { $0.contains(" Ready ") }.count == 3
         }
 
+        // On a busy host, one fault can take most of the time, and leave some objects unchanged.
+        #expect(operations.values.joined().contains(where: Self.isChange), "nothing was changed between the faults: \(hint)")
+        for number in 6...35 where !SwarmObject.all.allSatisfy({ operations[$0]?.contains(where: Self.isChange) == true }) {
+            var client = RandomClient(number, hosts: cluster.hosts, start: start, seed: seed)
+            try await client.work(until: .now + .seconds(3))
+            operations.merge(client.operations, uniquingKeysWith: +)
+        }
+
         var reader = RandomClient(0, hosts: cluster.hosts, start: start, seed: seed)
         for object in SwarmObject.all {
             for host in cluster.hosts {
@@ -86,8 +94,12 @@ struct NodesRobustnessTests {
         return log
     }
 
+    private static func isChange(_ operation: Operation) -> Bool {
+        if case .update = operation.action { operation.outcome == .done } else { false }
+    }
+
     private func check(_ object: SwarmObject, _ operations: [Operation], _ faults: [(Duration, String)]) {
-        let changes = operations.filter { if case .update = $0.action { $0.outcome == .done } else { false } }
+        let changes = operations.filter(Self.isChange)
         print("\(object): \(operations.count) operations, \(changes.count) successful updates")
         #expect(!changes.isEmpty, "\(object) was never changed: \(hint)")
         guard let contradiction = History(initial: object.initial, operations: operations).contradiction() else { return }

@@ -112,6 +112,31 @@ struct NodesAttachableNameTests {
     }
 
     @Test(arguments: Orchestrator.underTest)
+    func `the steps of a build reach services on other nodes`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
+        let (manager, worker) = (cluster[1], cluster[2])
+        try await manager.sh(
+            """
+            set -e; docker network create -d overlay --attachable shared; docker network create -d overlay private
+            docker service create -d --name web --network shared --constraint node.role==manager whoami
+            """)
+        try await cluster.running(1, of: "web")
+        try await worker.sh("docker pull -q busybox && docker network create side")
+        func build(_ step: String, in network: String) -> String {
+            "printf 'FROM busybox\\nEXPOSE 80\\nRUN \(step)' | DOCKER_BUILDKIT=0 docker build --no-cache --force-rm "
+                + "--add-host old:10.1.2.3 --network \(network) - 2>&1"
+        }
+        try await worker.sh(build("wget -qO /dev/null -T 20 http://tasks.web/ && grep old /etc/hosts", in: "shared"))
+        #expect(try await worker.attempt(build("nslookup -type=a tasks.web.", in: "side")).text.contains("non-zero code"))
+        #expect(try await worker.attempt(build("true", in: "private")).text.contains("not manually attachable"))
+        #expect(try await worker.attempt(build("true", in: "missing")).text.contains("network missing not found"))
+        #expect(try await worker.attempt(build("false", in: "shared")).text.contains("non-zero code"))
+        try await eventually("the builds have left no container, and no place in the network") {
+            try await worker.sh("docker ps -aq; docker network ls -q -f name=shared").isEmpty
+        }
+    }
+
+    @Test(arguments: Orchestrator.underTest)
     func `containers find links, and those that were renamed or copied`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
         let (manager, worker) = (cluster[1], cluster[2])

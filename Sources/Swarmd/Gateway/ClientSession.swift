@@ -71,6 +71,8 @@ struct ClientSession {
                 guard let target, try await serveCreation(head, request, target, &engine) else { return }
             case .startContainer(let name):
                 guard let target, try await serveStart(of: name, head, request, target, &engine) else { return }
+            case .build:
+                guard let target, try await serveBuild(head, request, target, &engine) else { return }
             case .engine, .ping:
                 guard try await forward(head, request, route, &engine) else { return }
             case .unknown:

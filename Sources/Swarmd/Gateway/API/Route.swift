@@ -18,6 +18,8 @@ enum Route: Equatable {
     case createContainer
     /// The engine, if the container's addresses are free.
     case startContainer(String)
+    /// The engine, with a `BuildSandbox` if the build's network belongs to the swarm.
+    case build
     /// The engine, which does not know which containers are tasks, nor the swarm's IDs of networks.
     case listContainers
     /// The engine, with the swarm's IDs of networks, and without the mounts that swarmd has added to a task.
@@ -82,6 +84,7 @@ enum Route: Equatable {
         if method == "GET", target.path == ["containers", "json"], (try? Filters(target.value("filters"))) != nil {
             self = .listContainers
         }
+        if method == "POST", target.path == ["build"], BuildSandbox.mayServe(target) { self = .build }
         // The engine supports HEAD only for `/_ping`.
         if method == "HEAD", self != .ping { self = .engine }
         if self == .engine, let first = target.path.first, Self.swarmPaths.contains(first.lowercased()) { self = .unknown }

@@ -83,11 +83,35 @@ extension ClientSession {
         return try await forward(head, request, .engine, &engine)
     }
 
+    /// Builds an image in a swarm network, or forwards the request unchanged if the swarm is not involved.
+    ///
+    /// - Returns: True if another request may follow on this connection.
+    func serveBuild(
+        _ head: ByteBuffer, _ request: RequestHead, _ target: RequestTarget, _ engine: inout HTTPConnection?
+    ) async throws -> Bool {
+        let availability = await service.backend.availability()
+        guard availability.hasPrefix("active") else { return try await forward(head, request, .engine, &engine) }
+        let sandbox: BuildSandbox?
+        do {
+            sandbox = try await BuildSandbox(
+                for: target, backend: service.backend, engine: service.engine, lookup: lookup(for: target, availability))
+        } catch let error as APIError {
+            return try await sendError(error, request)
+        }
+        defer { sandbox?.close() }
+        let head = sandbox.map { HeadEditor.replacingTarget(of: head, with: $0.target.text) } ?? head
+        return try await forward(head, request, .engine, &engine)
+    }
+
     private func containerNetworks(for target: RequestTarget, _ availability: String) -> ContainerNetworks {
-        let lookup = NetworkLookup(
+        ContainerNetworks(
+            backend: service.backend, engine: service.engine, lookup: lookup(for: target, availability), target: target)
+    }
+
+    private func lookup(for target: RequestTarget, _ availability: String) -> NetworkLookup {
+        NetworkLookup(
             backend: service.backend, engine: service.engine, prefix: target.version.map { "/v\($0)" } ?? "",
             isManager: availability == "active/manager")
-        return ContainerNetworks(backend: service.backend, engine: service.engine, lookup: lookup, target: target)
     }
 
     /// Forwards a request after its body was read.

@@ -58,13 +58,14 @@ struct ContainerDraft: Sendable {
     /// Networks that may belong to the swarm, in the order of attachment.
     var networks: [String] {
         ([mode] + endpoints.keys.sorted()).reduce(into: []) { names, name in
-            guard !name.isEmpty, !name.hasPrefix("container:"), !Self.own.contains(name), !names.contains(name) else { return }
-            names.append(name)
+            if Self.mayBelongToSwarm(name), !names.contains(name) { names.append(name) }
         }
     }
 
-    /// Networks that exist on every engine.
-    private static let own: Set<String> = ["default", "bridge", "host", "none", "nat"]
+    /// Returns false for the network modes that every engine has.
+    static func mayBelongToSwarm(_ mode: String) -> Bool {
+        !mode.hasPrefix("container:") && !["", "default", "bridge", "host", "none", "nat"].contains(mode)
+    }
 
     func draft(of network: String, container: String?) -> ContainerAttachmentRequest {
         let endpoint = endpoints[network] ?? EndpointDraft()

@@ -20,7 +20,9 @@ final class ResolverGateKernelTests: Sendable {
     deinit { unlink(file) }
 
     private func makeGate(timeout: Duration = .seconds(600)) throws -> ResolverGate {
-        let gate = ResolverGate(timeout: timeout) { [processes] process, _ in processes.inBox.withLock { $0.contains(process) } }
+        let gate = ResolverGate(timeout: timeout) { [processes] process in
+            processes.inBox.withLock { $0.contains(process) } ? "0::/docker/box" : "0::/"
+        }
         try gate.watch("box", file: file, process: 0)
         return gate
     }

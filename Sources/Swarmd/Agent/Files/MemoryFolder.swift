@@ -27,4 +27,7 @@ struct FileError: Error, CustomStringConvertible {
     let description: String
 
     init(_ description: String) { self.description = description }
+
+    /// - Parameter subject: the file or the system call that has just set `errno`.
+    init(failed subject: String) { description = "\(subject): \(String(cString: strerror(errno)))" }
 }

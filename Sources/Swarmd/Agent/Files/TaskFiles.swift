@@ -36,7 +36,7 @@ struct TaskFiles: Sendable {
         try FileSystem.makeFolder(folder)
         let file = folder + "/hosts"
         try FileSystem.replace(file, with: Array(hosts.text(container: container).utf8), isDurable: false)
-        guard chmod(file, 0o644) == 0 else { throw FileError("\(file): \(String(cString: strerror(errno)))") }
+        guard chmod(file, 0o644) == 0 else { throw FileError(failed: file) }
         return Mount(kind: "bind", source: file, target: HostsFile.target, readOnly: task.spec.container?.readOnly)
     }
 
@@ -61,7 +61,7 @@ struct TaskFiles: Sendable {
         // The replacement is atomic: a container never sees a partial file.
         try FileSystem.replace(file, with: bytes, isDurable: false)
         guard chown(file, reference.uid, reference.gid) == 0, chmod(file, mode_t(reference.mode)) == 0 else {
-            throw FileError("\(file): \(String(cString: strerror(errno)))")
+            throw FileError(failed: file)
         }
     }
 }

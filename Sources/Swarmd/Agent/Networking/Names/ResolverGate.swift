@@ -10,13 +10,6 @@ import Synchronization
 /// programs open this file before their first query, and fanotify(7) lets swarmd delay that. Other processes, such as the engine, pass
 /// at once. If swarmd ends, the kernel lets all pass.
 final class ResolverGate: Sendable {
-    struct Failure: Error, CustomStringConvertible {
-        let call: String
-        let code = errno
-
-        var description: String { "\(call): \(String(cString: strerror(code)))" }
-    }
-
     private struct Container {
         var file: String
         /// The first process of the last start that was redirected.
@@ -35,14 +28,14 @@ final class ResolverGate: Sendable {
     private let state = Mutex(State())
     private let queue = DispatchQueue(label: "resolver-gate")
     private let timeout: Duration
-    private let runs: @Sendable (_ process: Int, _ container: String) -> Bool
+    private let controlGroups: @Sendable (_ process: Int) -> String
 
     /// - Parameters:
     ///   - timeout: the time after which a held container continues without its redirection.
-    ///   - runs: returns true if a process exists, and belongs to a container.
-    init(timeout: Duration, runs: @escaping @Sendable (_ process: Int, _ container: String) -> Bool = ResolverGate.isInGroup) {
+    ///   - controlGroups: returns those of a process, whose names contain its container's ID; an empty text if it has ended.
+    init(timeout: Duration, controlGroups: @escaping @Sendable (_ process: Int) -> String = ResolverGate.controlGroups) {
         self.timeout = timeout
-        self.runs = runs
+        self.controlGroups = controlGroups
     }
 
     deinit {
@@ -64,11 +57,11 @@ final class ResolverGate: Sendable {
             // The engine writes the file in place, but not before the first start. All users must read it, whatever the umask is.
             if mknod(file, S_IFREG, 0) == 0 { chmod(file, 0o644) }
             guard fanotify_mark(group.descriptor, UInt32(FAN_MARK_ADD), UInt64(FAN_OPEN_PERM), AT_FDCWD, file) == 0 else {
-                throw Failure(call: "fanotify_mark")
+                throw FileError(failed: "fanotify_mark")
             }
             state.containers[container, default: Container(file: file)].file = file
             // The caller may be late, and know only a former start.
-            guard runs(process, container) else { return }
+            guard controlGroups(process).contains(container) else { return }
             state.containers[container]?.process = process
             Self.release(container, in: &state)
         }
@@ -98,7 +91,7 @@ final class ResolverGate: Sendable {
 
     private func makeGroup() throws -> (descriptor: Int32, source: any DispatchSourceRead) {
         let group = fanotify_init(UInt32(FAN_CLASS_CONTENT | FAN_CLOEXEC | FAN_NONBLOCK), UInt32(O_RDONLY | O_CLOEXEC))
-        guard group >= 0 else { throw Failure(call: "fanotify_init") }
+        guard group >= 0 else { throw FileError(failed: "fanotify_init") }
         let source = DispatchSource.makeReadSource(fileDescriptor: group, queue: queue)
         source.setEventHandler { [weak self] in
             var event = fanotify_event_metadata()
@@ -113,9 +106,10 @@ final class ResolverGate: Sendable {
 
     /// Returns false if the call may continue at once.
     private func hold(_ event: fanotify_event_metadata) -> Bool {
-        state.withLock { state in
-            guard let (id, container) = state.containers.first(where: { runs(Int(event.pid), $0.key) }),
-                !runs(container.process, id)
+        let groups = controlGroups(Int(event.pid))
+        return state.withLock { state in
+            guard let (id, container) = state.containers.first(where: { groups.contains($0.key) }),
+                !controlGroups(container.process).contains(id)
             else { return false }
             let deadline = container.deadline ?? .now() + timeout / .seconds(1)
             state.containers[id]?.held.append(event.fd)
@@ -127,8 +121,7 @@ final class ResolverGate: Sendable {
         }
     }
 
-    /// Returns true if a process is in a container's control group, which has the container's ID in its name.
-    private static func isInGroup(_ process: Int, of container: String) -> Bool {
-        (try? String(contentsOfFile: "/proc/\(process)/cgroup", encoding: .utf8))?.contains(container) ?? false
+    private static func controlGroups(of process: Int) -> String {
+        (try? String(contentsOfFile: "/proc/\(process)/cgroup", encoding: .utf8)) ?? ""
     }
 }

@@ -43,6 +43,10 @@ class Difference:
         ours, dockers = ((text.startswith("0"), text.rpartition(" leaves ")[2]) for text in (self.ours, self.dockers))
         return self.path.startswith("command") and ours != dockers
 
+    @property
+    def depends_on_tasks(self) -> bool:
+        return not re.match(r"(command|node|secret|config|swarm) |service \S+ (Previous)?Spec\.", self.path)
+
     def __str__(self) -> str:
         return f"{self.path}\n  swarmd: {self.ours}\n  Docker: {self.dockers}"
 
@@ -77,16 +81,16 @@ class Comparison:
             since = time.time()
             results = self._run(step)
             after, differences = self._settle(step, results, before, since, known)
+            tasks_differ = False
             if before and after:
                 forgotten = forgotten_tasks(before[1], after[1], forgotten)
-                misses_nodes = forgotten and before[1].nodes != after[1].nodes
-                if misses_nodes or misses_ports(before[1], after[1]) or shows_choice_of_nodes(before, after):
-                    return
+                misses_nodes = bool(forgotten) and before[1].nodes != after[1].nodes
+                tasks_differ = misses_nodes or misses_ports(before[1], after[1]) or shows_choice_of_nodes(before, after)
             for difference in differences:
-                if self._is_new(difference, known):
+                if self._is_new(difference, known) and not (tasks_differ and difference.depends_on_tasks):
                     known.add(difference.kind)
                     yield count, difference
-            if not after or (any(difference.parts_swarms for difference in differences) and not self._reunite(step)):
+            if tasks_differ or not after or (any(difference.parts_swarms for difference in differences) and not self._reunite(step)):
                 return
             # After an update that is stuck, chance decides what the next step finds.
             if not all(observation.is_quiet for observation in after):

@@ -8,6 +8,8 @@ import SwarmRPC
 /// Standalone containers in networks of the swarm: the leader assigns their addresses, the worker sets the networks up.
 extension ClusterNode {
     public func attach(_ request: ContainerAttachmentRequest) async throws -> ContainerAttachment {
+        let refused = "Could not attach to network \(request.network): "
+        if case .locked = state { throw APIError(503, refused + APIError.locked.message) }
         guard case .active(let node) = state else { throw APIError(503, "This node is not part of a swarm") }
         let wire = WireAttachRequest.with {
             $0.network = request.network
@@ -16,7 +18,6 @@ extension ClusterNode {
             $0.containerName = request.containerName ?? ""
             $0.nameservers = request.nameservers
         }
-        let refused = "Could not attach to network \(request.network): "
         let task: TaskRecord
         do {
             let answer = try await managerClient.callLeader {

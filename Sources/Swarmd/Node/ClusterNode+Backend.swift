@@ -121,11 +121,7 @@ extension ClusterNode: SwarmBackend {
         case .active(let node):
             guard let runtime = node.runningManager else { throw notManager }
             return runtime.manager
-        case .locked:
-            throw APIError(
-                503,
-                "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker swarm unlock\" to unlock it."
-            )
+        case .locked: throw APIError.locked
         case .inactive, .joining, .removed, .failed: throw notManager
         }
     }
@@ -176,6 +172,12 @@ extension ClusterNode: SwarmBackend {
         guard case .active(let node) = state, node.runningManager == nil, node.record.role == .worker else { return nil }
         return node.agent.worker
     }
+}
+
+extension APIError {
+    static let locked = APIError(
+        503, "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker swarm unlock\" to unlock it."
+    )
 }
 
 extension Control: SwarmControl {

@@ -11,7 +11,9 @@ extension ClientSession {
         _ engine: inout HTTPConnection?
     ) async throws -> Bool {
         let availability = await service.backend.availability()
-        guard availability.hasPrefix("active") else { return try await forward(head, request, .engine, &engine) }
+        guard availability.hasPrefix("active") || (Self.hasSwarmNetworks(availability) && call != .create) else {
+            return try await forward(head, request, .engine, &engine)
+        }
         let isManager = availability == "active/manager"
         // For some requests, only the body shows whether the network belongs to the swarm.
         guard call.needsBody else {
@@ -42,7 +44,7 @@ extension ClientSession {
         _ head: ByteBuffer, _ request: RequestHead, _ target: RequestTarget, _ engine: inout HTTPConnection?
     ) async throws -> Bool {
         let availability = await service.backend.availability()
-        guard availability.hasPrefix("active") else { return try await forward(head, request, .engine, &engine) }
+        guard Self.hasSwarmNetworks(availability) else { return try await forward(head, request, .engine, &engine) }
         guard let body = try await readBody(request) else {
             try await send(.error(APIError(413, "http: request body too large")), closing: true)
             await client.linger()
@@ -90,7 +92,7 @@ extension ClientSession {
         _ head: ByteBuffer, _ request: RequestHead, _ target: RequestTarget, _ engine: inout HTTPConnection?
     ) async throws -> Bool {
         let availability = await service.backend.availability()
-        guard availability.hasPrefix("active") else { return try await forward(head, request, .engine, &engine) }
+        guard Self.hasSwarmNetworks(availability) else { return try await forward(head, request, .engine, &engine) }
         let sandbox: BuildSandbox?
         do {
             sandbox = try await BuildSandbox(
@@ -101,6 +103,11 @@ extension ClientSession {
         defer { sandbox?.close() }
         let head = sandbox.map { HeadEditor.replacingTarget(of: head, with: $0.target.text) } ?? head
         return try await forward(head, request, .engine, &engine)
+    }
+
+    /// A locked manager keeps its networks for the containers that run. The engine would hand out their addresses a second time.
+    private static func hasSwarmNetworks(_ availability: String) -> Bool {
+        availability.hasPrefix("active") || availability == "locked"
     }
 
     private func containerNetworks(for target: RequestTarget, _ availability: String) -> ContainerNetworks {

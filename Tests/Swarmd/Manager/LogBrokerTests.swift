@@ -82,6 +82,12 @@ import Testing
         #expect(failure?.reasons == "node b is not available, node c is not available")
     }
 
+    @Test func `a task without a node is reported`() async throws {
+        let selection = LogSelection(.task("waiting"), follows: false, output: true, errors: true, tail: nil, since: nil)
+        let failure = await #expect(throws: LogsIncomplete.self) { try await broker(tasksOn: ["a"]).read(selection) { _ in } }
+        #expect(failure?.reasons == "task waiting has not been scheduled")
+    }
+
     @Test func `a node that sends nothing is reported as missing`() async throws {
         let broker = broker(tasksOn: ["a", "b"], startTimeout: .milliseconds(50))
         connect("a", broker, lines: ["1"])

@@ -128,9 +128,8 @@ public struct ServiceWait {
         for (index, service) in status.services.enumerated() {
             guard let task = service.failedTask, let manager else { continue }
             let command = "timeout 20 docker service logs --raw --tail 5 -- \(ShellWord.quote(task)) 2>&1 | tail --bytes 4000"
-            status.services[index].output = ((try? await text(of: command, on: manager)) ?? []).suffix(5).map {
-                String($0.prefix(300))
-            }
+            let lines = ((try? await text(of: command, on: manager)) ?? []).filter { !$0.hasSuffix("has not been scheduled") }
+            status.services[index].output = lines.suffix(5).map { String($0.prefix(300)) }
         }
         return status
     }

@@ -59,7 +59,9 @@ extension RequestTarget {
         let text = value(name)
         guard !text.isEmpty else { return nil }
         let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
-        guard let seconds = Int64(parts[0]), abs(seconds) < Int64.max / 1_000_000_000 - 1 else {
+        // A timestamp ends in the year 2262, and people write later ones for "never".
+        let limit = Int64.max / 1_000_000_000 - 1
+        guard let seconds = Int64(parts[0]).map({ min(max($0, -limit), limit) }) else {
             throw APIError(400, "strconv.ParseInt: parsing \"\(parts[0])\": invalid syntax")
         }
         var fraction: Int64 = 0

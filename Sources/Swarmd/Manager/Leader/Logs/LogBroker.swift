@@ -44,6 +44,9 @@ final class LogBroker: Sendable {
         let id = Identifier.make(using: &generator)
         let batches = Batches()
         let nodes = Set(assignments.nodes(of: selection.source).keys)
+        if case .task(let task) = selection.source, nodes.isEmpty, !selection.follows {
+            throw LogsIncomplete(reasons: "task \(task) has not been scheduled")
+        }
         inner.withLock { $0.readers[id] = Reader(selection: selection, batches: batches, pending: nodes) }
         defer { remove(id) }
         let timer = Task { [startTimeout] in

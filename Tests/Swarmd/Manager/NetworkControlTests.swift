@@ -226,6 +226,14 @@ import Testing
         #expect(migrated.networks == nil && migrated.taskTemplate.networks?.count == 2)
     }
 
+    @Test func `the deprecated field has no effect beside the task's networks`() async throws {
+        let front = try await make("front")
+        try await fixture.create("web") {
+            ($0.networks, $0.taskTemplate.networks) = ([.init(target: "gone")], [.init(target: "front")])
+        }
+        #expect(try await control.service("web").spec.taskTemplate.networkIDs == [front])
+    }
+
     @Test func `a missing network is not found`() async throws {
         #expect(
             await refusal { try await fixture.create("web", Self.networks("nope")) } == APIError(404, "network nope not found"))

@@ -143,7 +143,9 @@ extension ClusterState {
     /// - Throws: status 404 if a network does not exist.
     func resolvingNetworks(of spec: ServiceSpec) throws -> ServiceSpec {
         var spec = spec
-        spec.networks = try spec.networks.map(resolved)
+        // Beside the task's networks, the deprecated field has no effect, and may name any.
+        let isIgnored = spec.taskTemplate.networks.nonEmpty != nil
+        spec.networks = try spec.networks.map { isIgnored ? (try? resolved($0)) ?? $0 : try resolved($0) }
         spec.taskTemplate.networks = try spec.taskTemplate.networks.map(resolved)
         return spec
     }

@@ -85,7 +85,8 @@ class Comparison:
             if before and after:
                 forgotten = forgotten_tasks(before[1], after[1], forgotten)
                 misses_nodes = bool(forgotten) and before[1].nodes != after[1].nodes
-                tasks_differ = misses_nodes or misses_ports(before[1], after[1]) or shows_choice_of_nodes(before, after)
+                has_fault = misses_nodes or misses_ports(before[1], after[1]) or replaces_needlessly(before[1], after[1])
+                tasks_differ = has_fault or shows_choice_of_nodes(before, after)
             for difference in differences:
                 if self._is_new(difference, known) and not (tasks_differ and difference.depends_on_tasks):
                     known.add(difference.kind)
@@ -169,6 +170,18 @@ def forgotten_tasks(before: Observation, after: Observation, known: set[str]) ->
 def misses_ports(before: Observation, after: Observation) -> bool:
     """Returns True if Docker has kept a task with former ports, because it also has a former placement."""
     return any(before.endpoints.get(service) != after.endpoints.get(service) for service in after.with_former_placement)
+
+
+def replaces_needlessly(before: Observation, after: Observation) -> bool:
+    """Returns True if Docker has replaced the tasks of a service whose template has only gained or lost empty objects."""
+    renewed = {service for task, service in after.tasks.items() if task not in before.tasks}
+    pairs = [(before.templates.get(service), template) for service, template in after.templates.items() if service in renewed]
+    return any(former != template and filled(former) == filled(template) for former, template in pairs)
+
+
+def filled(value: object) -> object:
+    """Returns a JSON value without its empty fields."""
+    return {key: kept for key, inner in value.items() if (kept := filled(inner))} if isinstance(value, dict) else value
 
 
 def shows_choice_of_nodes(before: tuple[Observation, ...], after: tuple[Observation, ...]) -> bool:

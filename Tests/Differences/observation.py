@@ -120,6 +120,11 @@ class Observation:
         return {service["ID"]: service["Spec"].get("EndpointSpec") for service in self._services}
 
     @property
+    def templates(self) -> dict[str, Any]:
+        """The task template of each service, by its name."""
+        return {service["Spec"]["Name"]: service["Spec"]["TaskTemplate"] for service in self._services}
+
+    @property
     def with_former_placement(self) -> set[str]:
         """The IDs of the services with a task that has outlasted a change of placement."""
         placements = {service["ID"]: service["Spec"]["TaskTemplate"].get("Placement") for service in self._services}

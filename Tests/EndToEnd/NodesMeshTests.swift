@@ -266,6 +266,32 @@ struct NodesMeshTests {
         #expect(try await manager.addresses(of: "both", in: inner).count == 1)
     }
 
+    @Test(arguments: Orchestrator.underTest)
+    func `an internal network is closed to its node, and a local network leads out`(_ orchestrator: Orchestrator) async throws {
+        let manager = try await Cluster(orchestrator, managers: 1)[1]
+        try await manager.sh(
+            """
+            set -e; docker network create -d overlay --attachable --internal --subnet 10.9.0.0/28 closed; docker network create side
+            docker run -d --name hidden --network closed -p 8081:80 whoami; docker run -d --name asker --network closed \(Self.sleeper)
+            """)
+        try await eventually("the server answers in its network") {
+            try await manager.attempt("docker exec asker wget -T 3 -qO- hidden").succeeded
+        }
+        for address in ["localhost", manager.address] {
+            #expect(try await !manager.attempt("curl -sm 3 \(address):8081").succeeded)
+        }
+        let greetings = "for last in $(seq 14); do nc -w 2 10.9.0.$last 22 </dev/null & done 2>/dev/null; wait"
+        #expect(try await manager.sh("docker exec asker sh -c '\(greetings)'") == "")
+
+        let outward = "docker exec asker wget -T 3 -qO- http://10.77.0.1:27315/v2/"
+        try await manager.sh("docker network create --internal shut && docker network connect shut asker")
+        #expect(try await !manager.attempt(outward).succeeded)
+        try await manager.sh("docker network connect side asker && docker network connect side hidden")
+        for line in [outward, "curl -sm 3 localhost:8081"] {
+            try await eventually(line, within: .seconds(20)) { try await manager.attempt(line).succeeded }
+        }
+    }
+
     /// The test environment shares the hosts' network without being a node.
     @Test(arguments: Orchestrator.swarmdOnly)
     func `outsiders cannot inject packets into a network`(_ orchestrator: Orchestrator) async throws {

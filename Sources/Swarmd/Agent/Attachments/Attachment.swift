@@ -15,6 +15,8 @@ struct Attachment: Sendable {
     var isAssigned: Bool
     /// True if the container is also in a network that is no overlay network.
     var hasLocalNetworks = false
+    /// See `EndpointAssignment.hasLocalExit`.
+    var hasLocalExit = false
     /// True if the container asks swarmd before the `EngineResolver`.
     var relaysToEngine = false
     /// The task of a service, if the container belongs to one.

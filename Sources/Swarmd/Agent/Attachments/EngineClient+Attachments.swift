@@ -21,6 +21,15 @@ extension EngineClient {
         return try await send(Request(.GET, "/info")).decode(Info.self).folder
     }
 
+    /// Returns true if a container is in a network that leads outside, and is no overlay network.
+    func hasLocalExit(_ container: ContainerInspection) async throws -> Bool {
+        let joined = container.networkSettings?.networks ?? [:]
+        guard joined.count > 1 else { return false }
+        return try await send(Request(.GET, "/networks")).decode([EngineNetworks.Summary].self).contains {
+            joined[$0.name] != nil && $0.isInternal != true && !$0.isOverlay
+        }
+    }
+
     /// Disconnects a container from a network. Succeeds if it is not connected.
     func disconnect(_ container: String, from network: String) async throws {
         struct Body: Encodable {

@@ -123,6 +123,8 @@ extension Worker {
     }
 
     private func follow(_ found: ContainerInspection, joined: IPv4Block? = nil, left: IPv4Block? = nil) async {
+        let isConfined = attachments(of: found.id).contains { nodeNetworks.networks[$0.networkID ?? ""]?.isInternal == true }
+        let hasLocalExit = isConfined ? (try? await engine.hasLocalExit(found)) == true : false
         let own = attachments(of: found.id)
         let entry = found.config.labels?[TaskLabels.taskID].flatMap { entries[$0] }
         let overlays = own.count { $0.address != nil } + (entry?.task.networks.count { $0.localSpec == nil } ?? 0)
@@ -132,6 +134,7 @@ extension Worker {
         for var attachment in own {
             attachment.links = found.endpoint(requesting: attachment.address)?.links
             attachment.hasLocalNetworks = hasLocalNetworks
+            attachment.hasLocalExit = hasLocalExit
             attachment.relaysToEngine = resolver != nil
             attachment.serviceTaskID = entry?.task.id
             attachments[attachment.task.id] = attachment

@@ -9,6 +9,8 @@ import SwarmModel
 /// nothing else.
 enum EngineNetworks {
     static let bridgeOption = NetworkOption.bridge
+    /// The node's address at which containers publish their ports, unless they name one.
+    static let bindingOption = "com.docker.network.bridge.host_binding_ipv4"
 
     /// The engine's network is never internal: `BalancingRules` isolates it, and the engine's resolver must reach the swarm's DNS
     /// server.
@@ -38,6 +40,7 @@ enum EngineNetworks {
         var labels: [String: String]?
         var options: [String: String]?
         var ipam: NetworkResource.IPAM?
+        var isInternal: Bool?
 
         enum CodingKeys: String, CodingKey {
             case id = "Id"
@@ -45,6 +48,7 @@ enum EngineNetworks {
             case labels = "Labels"
             case options = "Options"
             case ipam = "IPAM"
+            case isInternal = "Internal"
         }
 
         /// The ID of the swarm network it represents.
@@ -79,6 +83,15 @@ extension EngineClient {
         }
     }
 
+    /// Returns the options of the gateway bridge. People create it themselves to keep ports off their public addresses.
+    private func gatewayBridgeOptions() async throws -> [String: String] {
+        do {
+            return try await send(Request(.GET, "/networks/docker_gwbridge")).decode(EngineNetworks.Summary.self).options ?? [:]
+        } catch let error as APIError where error.status == 404 {
+            return [:]
+        }
+    }
+
     /// Creates a network whose addresses the gateway bridge has taken. The engine chooses others for the bridge.
     ///
     /// - Returns: its ID; nil if the bridge is not in the way.
@@ -99,6 +112,8 @@ extension EngineClient {
     /// - Parameter network: the ID of the overlay network.
     func network(for request: NetworkCreateRequest, of network: String) async throws -> String {
         let end = ContinuousClock.now + Self.leave
+        var request = request
+        request.options?[EngineNetworks.bindingOption] = try await gatewayBridgeOptions()[EngineNetworks.bindingOption]
         while true {
             let present = try await swarmNetworks().filter { $0.network == network || $0.name == request.name }
             if let own = present.first(where: { $0.network == network && $0.isFor(request) }) { return own.id }

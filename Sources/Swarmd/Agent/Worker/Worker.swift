@@ -194,7 +194,11 @@ public actor Worker {
     private func annotated(_ networks: NodeNetworks, for new: [TaskRecord] = []) -> NodeNetworks {
         var networks = networks
         for task in new + entries.values.lazy.map(\.task).filter(\.hasLocalNetworks) where task.hasLocalNetworks {
-            for place in task.networks { networks.endpoints[NodeNetworks.Key(place.networkID, task.id)]?.hasLocalNetworks = true }
+            let hasExit = task.networks.contains { $0.localSpec.map { $0.isInternal != true } ?? false }
+            for key in task.networks.map({ NodeNetworks.Key($0.networkID, task.id) }) {
+                networks.endpoints[key]?.hasLocalNetworks = true
+                networks.endpoints[key]?.hasLocalExit = hasExit
+            }
         }
         for (id, attachment) in attachments {
             let key = NodeNetworks.Key(attachment.networkID ?? "", id)
@@ -202,6 +206,7 @@ public actor Worker {
             networks.endpoints[key]?.relaysToEngine = attachment.relaysToEngine
             networks.endpoints[key]?.links = attachment.links
             networks.endpoints[key]?.hasLocalNetworks = attachment.hasLocalNetworks
+            networks.endpoints[key]?.hasLocalExit = attachment.hasLocalExit
         }
         return networks
     }

@@ -151,6 +151,8 @@ public struct EndpointAssignment: Codable, Sendable, Equatable {
     public var containerID: String?
     /// True if the container is also in a network of the engine, which may be its way out. Only its own node sets it.
     public var hasLocalNetworks: Bool?
+    /// True if such a network is not internal. The engine may still route through this one. Only its own node sets it.
+    public var hasLocalExit: Bool?
     /// True if the engine's resolver in the container gets the names that the swarm lacks. Only its own node sets it.
     public var relaysToEngine: Bool?
     /// The container's own names for others (`--link NAME:ALIAS`). Only its own node sets them.

@@ -101,7 +101,8 @@ struct VirtualAddressKernelTests {
             #expect(try container.ask(BalancingFixture.clientAddress, 80).name == (isInternal ? nil : "outside"))
             #expect(try container.ask(BalancingFixture.nodeAddress, 22).name == (isInternal ? nil : "node"))
             #expect(try container.ask("10.0.1.5", 80).name != nil)
-            #expect(try container.ask("10.0.1.2", 22).name == "node")
+            #expect(try container.ask("10.0.1.2", 22).name == (isInternal ? nil : "node"))
+            #expect(try fixture.node.ask("10.0.1.11", 80).name == (isInternal ? nil : "w1"))
         }
     }
 

@@ -153,9 +153,18 @@ extension BalancingRules {
                 "iifname \(ours) ct state invalid drop",
                 "ct state new ip daddr @virtual goto unbalanced",
                 "ct state new ip daddr . meta l4proto . th dport != @taken meta l4proto . th dport @unready goto refuse",
-                // From an internal network, only this node's address in it can be reached.
                 "iifname @internal ip saddr != @connected fib daddr . iif type unicast counter drop",
+                "iifname @internal ip saddr != @connected ct state new goto confined",
             ]),
+        // The engine's proxy would otherwise serve the published ports of such containers. A translated packet still has its former
+        // interface here, so the address decides.
+        Chain(
+            "inward", hook: "filter hook output priority filter - 1",
+            rules: ["ip daddr @closed ip daddr != @connected fib daddr type != local ct state new goto confined"]),
+        // Between this node and containers that are only in internal networks, there are only names and pings.
+        Chain(
+            "confined",
+            rules: ["meta l4proto { tcp, udp } th dport \(NameLayer.port) accept", "ip protocol icmp accept", "goto refuse"]),
         // Virtual addresses belong to this node so that it answers pings. None of its own services may be reachable there.
         Chain("unbalanced", rules: ["ct state invalid drop", "ip protocol icmp accept", "goto refuse"]),
         Chain("refuse", rules: ["meta l4proto tcp reject with tcp reset", "reject with icmpx port-unreachable"]),

@@ -81,7 +81,8 @@ struct RuleInput: Sendable {
             if underlay.isIPv4 { peers.insert(underlay) } else { peers6.insert(underlay) }
         }
         let own = networks.endpoints.values.filter { $0.nodeID == nodeID }
-        let free = Set(own.filter { networks.networks[$0.networkID]?.isInternal == false }.map(\.owner))
+        let free = Set(
+            own.filter { networks.networks[$0.networkID]?.isInternal == false || $0.hasLocalExit == true }.map(\.owner))
         connected = Set(own.filter { free.contains($0.owner) }.compactMap(Self.address))
     }
 
@@ -116,6 +117,7 @@ struct RuleInput: Sendable {
             NamedSet("reachable", type: "ipv4_addr", elements: reachable.map { "\($0)" }),
             NamedSet("exposed", type: "ipv4_addr", elements: exposed.map { "\($0)" }),
             NamedSet("internal", type: "ifname", elements: internals.map(\.quoted)),
+            NamedSet("closed", type: "ipv4_addr", isInterval: true, elements: internals.map { "\($0.subnet)" }),
             // Needed for internal networks only.
             NamedSet("connected", type: "ipv4_addr", elements: (internals.isEmpty ? [] : connected).map { "\($0)" }),
             NamedSet("peers", type: "ipv4_addr", elements: peers.map { "\($0)" }),

@@ -1,5 +1,6 @@
 import DockerAPI
 import FoundationEssentials
+import SwarmAgent
 import SwarmManager
 import SwarmModel
 import SwarmRPC

@@ -5,7 +5,7 @@ import SwarmModel
 
 /// The IPv4 networks and single addresses that this host needs. An overlay subnet that contained one would hide it from the node.
 enum HostNetworks {
-    /// Returns the destinations and gateways of the host's routes, and its DNS servers.
+    /// Returns the destinations and gateways of the host's routes, and the DNS servers of the host and of its engine.
     static func current() -> [IPv4Block] {
         var lines: [String] = []
         if let file = fopen("/proc/net/route", "re") {
@@ -15,7 +15,8 @@ enum HostNetworks {
                 lines.append(String(decoding: line.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self))
             }
         }
-        return networks(inRoutes: lines) + ResolverFile.remoteServers().map { IPv4Block(containing: $0, length: 32) }
+        let servers = ResolverFile.remoteServers() + EngineOptions.ofThisHost().nameservers.compactMap { IPv4Address($0) }
+        return networks(inRoutes: lines) + servers.map { IPv4Block(containing: $0, length: 32) }
     }
 
     /// Returns the host's gateways and DNS servers, and the destinations of its routes to single hosts.

@@ -51,7 +51,7 @@ struct NodeNamesTests {
         let server = NameServer(
             on: MultiThreadedEventLoopGroup.singleton.any(), port: 0,
             logger: Logger(label: "names", factory: { _ in SwiftLogNoOpLogHandler() }))
-        let names = NameLayer(nodeID: "n1", server: server, path: path)
+        let names = NameLayer(nodeID: "n1", server: server, path: path) { [] }
         let own = IPv4Address(0x7F00_0001)
         var chosen: Int?
         // The port that the system chooses for UDP may be taken for TCP. Try again then.

@@ -2,6 +2,7 @@ import DockerAPI
 import Foundation
 import IPAddresses
 import Netlink
+import SwarmAgent
 import Testing
 
 @testable import SwarmNodeRuntime
@@ -88,6 +89,12 @@ import Testing
         let two = HostAddresses([.test("eth0", "192.168.99.101"), .test("eth1", "10.0.0.1")])
         #expect(try two.advertise("", listen: everywhere, else: "eth1").host == "10.0.0.1")
         #expect(try two.advertise("eth0", listen: everywhere, else: "eth1").host == "192.168.99.101")
+    }
+
+    @Test func `the engine's DNS servers come from its flags or its file`() {
+        let flags = ["dockerd", "--dns", "10.0.0.1", "--dns-search=a.b", "--dns=10.0.0.2,::1"]
+        #expect(EngineOptions(arguments: flags) { _ in Data() }.nameservers == ["10.0.0.1", "10.0.0.2", "::1"])
+        #expect(EngineOptions(arguments: []) { _ in Data(#"{"dns": ["10.0.0.3"]}"#.utf8) }.nameservers == ["10.0.0.3"])
     }
 
     @Test func `invalid addresses are refused`() {

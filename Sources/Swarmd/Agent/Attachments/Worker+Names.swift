@@ -46,7 +46,8 @@ extension Worker {
             for attachment in attachments(of: found.id) { endpoints += try await networks.endpoints(of: attachment.task) ?? [] }
             let configured = (found.host?.nameservers ?? []).compactMap { IPv4Address($0) }
             let former = configured.first.flatMap { formerAttachments[found.id]?["\($0)"] }
-            let upstreams = (former?.nameservers?.compactMap { IPv4Address($0) }).nonEmpty ?? ResolverFile.remoteServers()
+            let chosen = (former?.nameservers).nonEmpty ?? EngineOptions.ofThisHost().nameservers
+            let upstreams = chosen.compactMap { IPv4Address($0) }.nonEmpty ?? ResolverFile.remoteServers()
             let redirection = NameRedirection(
                 namespace: namespace, configured: configured, endpoints: endpoints, left: former?.subnet ?? left,
                 upstreams: upstreams, engine: engine)

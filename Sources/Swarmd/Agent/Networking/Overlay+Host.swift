@@ -42,7 +42,9 @@ extension Overlay {
             nodeID: nodeID, links: try LinkTable(), externalChanges: { containerMonitor.changes { $0.concernsContainers } },
             nft: nft,
             logger: logger)
-        let names = NameLayer(nodeID: nodeID, server: NameServer(on: group.next(), port: Int(NameLayer.port), logger: logger))
+        let names = NameLayer(
+            nodeID: nodeID, server: NameServer(on: group.next(), port: Int(NameLayer.port), logger: logger),
+            engineServers: { EngineOptions.ofThisHost().nameservers })
         return Overlay(
             encryption: EncryptionLayer(links: links, key: tunnelKey), layers: [links, balancing, names, fastPath],
             externalChanges: { monitor.changes { $0.needsRepair(ignoring: transactions) } },

@@ -4,6 +4,7 @@ import Logging
 import NFTables
 import NIOCore
 import NIOPosix
+import SwarmAgent
 
 /// Answers at the engine's `metrics-addr`, with the engine's metrics and those of the swarm, of which the engine knows nothing.
 public struct MetricsProxy: Sendable {

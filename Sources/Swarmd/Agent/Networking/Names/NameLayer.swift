@@ -12,21 +12,26 @@ actor NameLayer: NetworkLayer {
     private let nodeID: String
     private let server: NameServer
     private let path: String
+    private let engineServers: @Sendable () -> [String]
     private var table: NameTable?
     private var own: Set<IPv4Address> = []
 
-    /// - Parameter path: the file that lists the upstream servers.
-    init(nodeID: String, server: NameServer, path: String = "/etc/resolv.conf") {
+    /// - Parameters:
+    ///   - path: the file that lists the host's DNS servers.
+    ///   - engineServers: returns those of the engine's option `dns`, which replace the host's.
+    init(nodeID: String, server: NameServer, path: String = "/etc/resolv.conf", engineServers: @escaping @Sendable () -> [String])
+    {
         self.nodeID = nodeID
         self.server = server
         self.path = path
+        self.engineServers = engineServers
     }
 
     /// Updates the names first, then the listening addresses. The networks need not exist on the node yet.
     func apply(_ networks: NodeNetworks) async {
         own = Set(networks.networks.values.compactMap { IPv4Address(cidr: $0.address) })
         let listening = networks.networks.values.filter { !$0.isIngress }.compactMap { IPv4Address(cidr: $0.address) }
-        let table = NameTable(networks, nodeID: nodeID, upstreams: ResolverFile.servers(path: path, except: own))
+        let table = NameTable(networks, nodeID: nodeID, upstreams: upstreams())
         self.table = table
         server.use(table)
         await server.listen(on: Set(listening))
@@ -40,8 +45,12 @@ actor NameLayer: NetworkLayer {
 
     func removeAll() async { await server.stop() }
 
+    private func upstreams() -> [SocketAddress] {
+        ResolverFile.servers(at: engineServers(), except: own).nonEmpty ?? ResolverFile.servers(path: path, except: own)
+    }
+
     func refresh() {
-        let upstreams = ResolverFile.servers(path: path, except: own)
+        let upstreams = upstreams()
         guard var table, table.upstreams != upstreams else { return }
         table.upstreams = upstreams
         self.table = table

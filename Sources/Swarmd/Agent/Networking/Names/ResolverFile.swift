@@ -27,13 +27,20 @@ public enum ResolverFile {
     }
 
     static func servers(in text: String, except own: Set<IPv4Address> = []) -> [SocketAddress] {
-        var servers: [SocketAddress] = []
-        for line in text.split(whereSeparator: \.isNewline) {
+        let addresses: [String] = text.split(whereSeparator: \.isNewline).compactMap { line in
             let words = line.split { $0 == " " || $0 == "\t" }
             // A comment starts in the first column.
-            guard words.count > 1, words[0] == "nameserver", line.first == "n" else { continue }
-            if let address = IPv4Address(String(words[1])), own.contains(address) { continue }
-            guard let server = server(String(words[1])), !servers.contains(server) else { continue }
+            return words.count > 1 && words[0] == "nameserver" && line.first == "n" ? String(words[1]) : nil
+        }
+        return servers(at: addresses, except: own)
+    }
+
+    /// Returns the servers that a resolver would use if its file had these addresses.
+    static func servers(at addresses: [String], except own: Set<IPv4Address>) -> [SocketAddress] {
+        var servers: [SocketAddress] = []
+        for text in addresses {
+            if let address = IPv4Address(text), own.contains(address) { continue }
+            guard let server = server(text), !servers.contains(server) else { continue }
             servers.append(server)
         }
         return Array(servers.prefix(limit))

@@ -90,6 +90,21 @@ struct NodesLockTests {
     }
 
     @Test(arguments: Orchestrator.underTest)
+    func `a locked manager leaves without its networks`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1)
+        let node = cluster[1]
+        try await node.sh(
+            """
+            set -e; docker network create -d overlay --attachable shared; docker swarm update --autolock
+            docker run -d --restart always --network shared --stop-signal KILL busybox sleep 1d
+            """)
+        try await cluster.powerOff([node])
+        try await cluster.powerOn([node])
+        try await node.sh("docker swarm leave --force")
+        #expect(try await node.sh("docker network ls -q -f name=shared") == "")
+    }
+
+    @Test(arguments: Orchestrator.underTest)
     func `init with autolock prints the unlock key`(_ orchestrator: Orchestrator) async throws {
         let node = try await Cluster(orchestrator, hosts: 1)[1]
         let said = try await node.sh("docker swarm init --autolock")

@@ -382,6 +382,10 @@ extension Worker {
 
     /// Removes all containers, networks and files of a node that leaves the swarm. Call it after `run` has ended.
     public func removeAll() async {
+        // A locked manager has not loaded its reservations.
+        for task in store.load() where task.isAttachment && attachments[task.id] == nil {
+            attachments[task.id] = Attachment(task: task, since: .now, isAssigned: true)
+        }
         store.removeAll()
         for taskID in files.taskIDs() { files.removeAll(of: taskID) }
         do {

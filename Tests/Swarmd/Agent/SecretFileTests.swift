@@ -29,6 +29,18 @@ struct SecretFileTests {
         }
     }
 
+    @Test func `owners count from the root of an engine that remaps users`() throws {
+        let (files, task) = (TaskFiles(path: "/dev/shm/swarmd-\(UUID())"), Self.task())
+        defer { try? FileManager.default.removeItem(atPath: files.path) }
+        let node = NodeFacts(id: "n", hostname: "host-1", architecture: "x86_64", system: "linux")
+        let root = ContainerRoot(engineFolder: "/var/lib/docker/165536.231072")
+        let file = try #require(try files.write([Self.secret, Self.config], for: task, on: node, root: root).first?.source)
+        let attributes = try FileManager.default.attributesOfItem(atPath: file)
+        let keys: [FileAttributeKey] = [.ownerAccountID, .groupOwnerAccountID]
+        #expect(keys.map { "\(attributes[$0] ?? "")" } == ["165536", "231072"])
+        #expect(ContainerRoot(engineFolder: "/srv/docker") == ContainerRoot())
+    }
+
     @Test
     func
         `secrets are files in memory that disappear with the task`()

@@ -6,11 +6,13 @@ package struct EngineOptions {
         var advertiseAddress: String?
         var metricsAddress: String?
         var nameservers: [String]?
+        var remappedUser: String?
 
         enum CodingKeys: String, CodingKey {
             case advertiseAddress = "swarm-default-advertise-addr"
             case metricsAddress = "metrics-addr"
             case nameservers = "dns"
+            case remappedUser = "userns-remap"
         }
     }
 
@@ -19,6 +21,7 @@ package struct EngineOptions {
     package let metricsAddress: String?
     /// The DNS servers of containers that name none; empty if they use the host's.
     package let nameservers: [String]
+    let remapsUsers: Bool
 
     /// - Parameters:
     ///   - arguments: the engine's command line.
@@ -36,6 +39,7 @@ package struct EngineOptions {
         defaultAdvertiseAddress = value(of: "--swarm-default-advertise-addr") ?? settings?.advertiseAddress
         metricsAddress = value(of: "--metrics-addr") ?? settings?.metricsAddress
         nameservers = values(of: "--dns").flatMap { $0.split(separator: ",").map(String.init) } + (settings?.nameservers ?? [])
+        remapsUsers = (value(of: "--userns-remap") ?? settings?.remappedUser ?? "") != ""
     }
 
     /// The ID of the engine's process; nil while it does not run.

@@ -14,7 +14,9 @@ struct TaskFiles: Sendable {
     ///
     /// - Returns: the mounts for its container.
     /// - Throws: `InvalidTask` if a secret or config is missing or a template is wrong.
-    func write(_ data: [TaskData], for task: TaskRecord, on node: NodeFacts) throws -> [Mount] {
+    func write(_ data: [TaskData], for task: TaskRecord, on node: NodeFacts, root: ContainerRoot = ContainerRoot()) throws
+        -> [Mount]
+    {
         let references = DataReference.all(of: task)
         guard !references.isEmpty else { return [] }
         let folder = try MemoryFolder(path).path + "/" + task.id
@@ -22,7 +24,7 @@ struct TaskFiles: Sendable {
         let contents = try DataContents(data, references: references, for: task, on: node)
         return try references.enumerated().map { index, reference in
             let file = "\(folder)/\(index)"
-            try Self.write(try contents.bytes(of: reference), to: file, reference)
+            try Self.write(try contents.bytes(of: reference), to: file, reference, root)
             return Mount(kind: "bind", source: file, target: reference.target, readOnly: true)
         }
     }
@@ -57,10 +59,13 @@ struct TaskFiles: Sendable {
     /// Returns the IDs of tasks that have files.
     func taskIDs() -> [String] { (try? FileSystem.names(in: path)) ?? [] }
 
-    private static func write(_ bytes: [UInt8], to file: String, _ reference: DataReference) throws {
+    private static func write(_ bytes: [UInt8], to file: String, _ reference: DataReference, _ root: ContainerRoot) throws {
         // The replacement is atomic: a container never sees a partial file.
         try FileSystem.replace(file, with: bytes, isDurable: false)
-        guard chown(file, reference.uid, reference.gid) == 0, chmod(file, mode_t(reference.mode)) == 0 else {
+        let (uid, gid) = (
+            UInt32(clamping: Int(root.uid) + Int(reference.uid)), UInt32(clamping: Int(root.gid) + Int(reference.gid))
+        )
+        guard chown(file, uid, gid) == 0, chmod(file, mode_t(reference.mode)) == 0 else {
             throw FileError(failed: file)
         }
     }

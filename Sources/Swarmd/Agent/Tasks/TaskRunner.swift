@@ -182,7 +182,7 @@ extension TaskRunner {
         guard await pull(image) else { return await waitForChange() }
         guard let overlays = try await context.networks.endpoints(of: task) else { return await waitForChange() }
         let endpoints = try await context.localNetworks.endpoints(of: task, besides: overlays)
-        var mounts = try context.files.write(data, for: task, on: node)
+        var mounts = try await context.files.write(data, for: task, on: node, root: ContainerRoot(of: context.engine))
         if let hosts = HostsFile(task, plain), let mount = try context.files.write(hosts, for: task),
             !mounts.contains(where: { $0.target == HostsFile.target })
         {
@@ -289,7 +289,7 @@ extension TaskRunner {
     private func ensureFiles() async throws -> Bool {
         guard !context.files.exist(for: task) else { return true }
         guard let data = try await context.data(task) else { return false }
-        _ = try context.files.write(data, for: task, on: await context.node())
+        _ = try await context.files.write(data, for: task, on: context.node(), root: ContainerRoot(of: context.engine))
         return true
     }
 

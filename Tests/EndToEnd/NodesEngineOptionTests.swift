@@ -14,11 +14,13 @@ struct NodesEngineOptionTests {
             """
             set -e; docker swarm leave --force; docker network rm --force docker_gwbridge
             docker network create -o \(bridge).name=docker_gwbridge -o \(bridge).host_binding_ipv4=127.0.0.1 docker_gwbridge
-            jq '.dns = ["10.77.0.1"]' /etc/docker/daemon.json >/tmp/new; cp /tmp/new /etc/docker/daemon.json
+            jq '.dns = ["10.77.0.1", "10.9.0.53"]' /etc/docker/daemon.json >/tmp/new; cp /tmp/new /etc/docker/daemon.json
             # Only the engine's server knows the names of machines.
             echo nameserver 10.77.0.250 >/etc/resolv.conf
             systemctl restart docker; docker swarm init --advertise-addr \(host.address)
-            docker network create -d overlay --attachable shared; docker run -d --name web --network shared -p 8081:80 whoami
+            # The second server would be a container of this network.
+            docker network create -d overlay --attachable --subnet 10.9.0.0/24 shared
+            docker run -d --name web --network shared -p 8081:80 whoami
             """)
         #expect(try await host.sh("docker port web") == "80/tcp -> 127.0.0.1:8081")
         #expect(try await host.attempt("docker run --rm --network shared busybox nslookup -type=a \(host.name).").succeeded)

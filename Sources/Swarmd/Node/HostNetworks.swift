@@ -15,8 +15,10 @@ enum HostNetworks {
                 lines.append(String(decoding: line.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self))
             }
         }
-        let servers = ResolverFile.remoteServers() + EngineOptions.ofThisHost().nameservers.compactMap { IPv4Address($0) }
-        return networks(inRoutes: lines) + servers.map { IPv4Block(containing: $0, length: 32) }
+        // The engine's server may be a container in an overlay network. Unlike a single address, a block refuses no chosen subnet.
+        let engineServers = EngineOptions.ofThisHost().nameservers.compactMap { IPv4Address($0) }
+        return networks(inRoutes: lines) + ResolverFile.remoteServers().map { IPv4Block(containing: $0, length: 32) }
+            + engineServers.map { IPv4Block(containing: $0, length: 31) }
     }
 
     /// Returns the host's gateways and DNS servers, and the destinations of its routes to single hosts.

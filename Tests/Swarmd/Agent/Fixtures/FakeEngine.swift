@@ -284,6 +284,11 @@ actor FakeEngine {
             networks["n\(next)"] = body
             return (201, .object(["Id": .string("n\(next)")]))
         case "networks": return (200, .array(networks.map { .object($1.merging(["Id": .string($0)]) { $1 }) }))
+        case "inspect network":
+            guard let (id, network) = networks.first(where: { $1["Name"]?.string == request.object }) else {
+                return (404, .object(["message": .string("network \(request.object) not found")]))
+            }
+            return (200, .object(network.merging(["Id": .string(id)]) { $1 }))
         default:
             let id = request.object
             guard networks.removeValue(forKey: id) != nil else {

@@ -28,7 +28,7 @@ struct FakeRequest: Sendable {
         case (_, "images", "create"): name = "pull"
         case (_, "images", _): name = "image"
         case (_, "networks", "create"): name = "create network"
-        case (.GET, "networks", _): name = "networks"
+        case (.GET, "networks", _): name = path.count == 1 ? "networks" : "inspect network"
         case (.DELETE, "networks", _): name = "remove network"
         case (.POST, "networks", "disconnect"): name = "disconnect"
         case (.POST, "networks", "connect"): name = "connect"

@@ -6,6 +6,28 @@ import Testing
 @Suite(.needsHosts, .serialized)
 struct NodesFaultTests {
     @Test(arguments: Orchestrator.underTest)
+    func `a task that ends with its engine has failed, also with the exit code 0`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1)
+        let polite = #"--restart-delay 1s busybox sh -c 'trap "exit 0" TERM; sleep 1d & wait'"#
+        try await cluster[1].sh(
+            """
+            set -e; docker service create -d --name web --restart-condition on-failure \(polite)
+            docker service create -d --name migration --mode replicated-job \(polite)
+            """)
+        let filter = "docker ps -q -f label=com.docker.swarm.task"
+        func containers() async throws -> Set<Substring> { Set(try await cluster[1].sh(filter).split(separator: "\n")) }
+        try await eventually("both tasks run") { try await containers().count == 2 }
+        let former = try await containers()
+        try await cluster[1].sh("sleep 1; systemctl restart docker")
+        try await eventually("both tasks run again") { try await containers().subtracting(former).count == 2 }
+        try await cluster[1].sh("sleep 1; docker stop $(\(filter))")
+        try await eventually("a stop by the user completes them") {
+            try await cluster[1].sh("docker service ps web migration --format '{{.CurrentState}}'").ranges(of: "Complete").count
+                == 2
+        }
+    }
+
+    @Test(arguments: Orchestrator.underTest)
     func `the swarm survives a power failure of all nodes`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 2, workers: 1)
         try await cluster[1].sh("docker node update --label-add a=b node-3")

@@ -22,6 +22,8 @@ struct ContainerInspection: Decodable, Sendable, Equatable {
         var error: String
         var wasKilledForMemory: Bool?
         var health: Health?
+        /// No `Timestamp`, because the year is 1 before the first exit.
+        var finishedAt: String?
 
         enum CodingKeys: String, CodingKey {
             case status = "Status"
@@ -30,6 +32,7 @@ struct ContainerInspection: Decodable, Sendable, Equatable {
             case error = "Error"
             case wasKilledForMemory = "OOMKilled"
             case health = "Health"
+            case finishedAt = "FinishedAt"
         }
     }
 

@@ -7,12 +7,14 @@ package struct EngineOptions {
         var metricsAddress: String?
         var nameservers: [String]?
         var remappedUser: String?
+        var hasLiveRestore: Bool?
 
         enum CodingKeys: String, CodingKey {
             case advertiseAddress = "swarm-default-advertise-addr"
             case metricsAddress = "metrics-addr"
             case nameservers = "dns"
             case remappedUser = "userns-remap"
+            case hasLiveRestore = "live-restore"
         }
     }
 
@@ -22,6 +24,8 @@ package struct EngineOptions {
     /// The DNS servers of containers that name none; empty if they use the host's.
     package let nameservers: [String]
     let remapsUsers: Bool
+    /// True if containers go on while the engine is stopped.
+    let hasLiveRestore: Bool
 
     /// - Parameters:
     ///   - arguments: the engine's command line.
@@ -40,10 +44,17 @@ package struct EngineOptions {
         metricsAddress = value(of: "--metrics-addr") ?? settings?.metricsAddress
         nameservers = values(of: "--dns").flatMap { $0.split(separator: ",").map(String.init) } + (settings?.nameservers ?? [])
         remapsUsers = (value(of: "--userns-remap") ?? settings?.remappedUser ?? "") != ""
+        hasLiveRestore =
+            arguments.contains { ["--live-restore", "--live-restore=true"].contains($0) } || settings?.hasLiveRestore == true
     }
 
+    private static let processFile = "/run/docker.pid"
+
+    /// The time at which the engine has started; nil while it does not run.
+    static var start: Date? { try? FileManager.default.attributesOfItem(atPath: processFile)[.modificationDate] as? Date }
+
     /// The ID of the engine's process; nil while it does not run.
-    package static var process: Int? { Int(String(decoding: file("/run/docker.pid"), as: UTF8.self).prefix { $0.isNumber }) }
+    package static var process: Int? { Int(String(decoding: file(processFile), as: UTF8.self).prefix { $0.isNumber }) }
 
     package static func ofThisHost() -> EngineOptions {
         let arguments = process.map { file("/proc/\($0)/cmdline") } ?? Data()

@@ -236,7 +236,7 @@ extension TaskRunner {
 
     /// Starts the container if needed, and waits until it is healthy.
     func start() async throws {
-        if await handleExit() { return }
+        if try await handleExit() { return }
         if stateMachine.status.container?.pid ?? 0 == 0 {
             // The response to an earlier attempt was lost: the container may be running, or have ended.
             if hasRequestedStart {
@@ -294,7 +294,7 @@ extension TaskRunner {
     }
 
     func watch() async throws {
-        if await handleExit() { return }
+        if try await handleExit() { return }
         if health == .unhealthy { return try await stopUnhealthy() }
         await waitForChange()
     }
@@ -307,9 +307,15 @@ extension TaskRunner {
     }
 
     /// Returns true if the container has ended.
-    private func handleExit() async -> Bool {
+    private func handleExit() async throws -> Bool {
         if let exit {
-            stateMachine.handle(.exited(container: container, code: exit.code, cause: exit.cause))
+            // Other tasks are replaced after any exit, and need not wait for the engine's return.
+            let endsWithSuccess = task.jobIteration != nil || task.spec.restartPolicy?.condition == "on-failure"
+            if exit.code == 0, endsWithSuccess, try await context.engine.hasStoppedForShutdown(container) {
+                stateMachine.handle(.failed("task: stopped because the engine was shut down"))
+            } else {
+                stateMachine.handle(.exited(container: container, code: exit.code, cause: exit.cause))
+            }
             return true
         }
         guard isGone else { return false }

@@ -102,13 +102,19 @@ struct ClusterEvidence: Sendable {
         let names = try await run("docker service ls --format '{{.Name}}' | head -n 200", on: manager).text.nonEmptyLines.prefix(
             200)
         try await forEachConcurrently(Array(names), limit: 6) { name in
-            // Docker waits for nodes that are down.
-            let command =
-                "timeout 10 docker service logs --timestamps --tail 5000 -- \(ShellWord.quote(name)) 2>&1 | tail --bytes=5M"
-            guard let log = try? await run(command, on: manager) else { return }
+            guard let log = try? await serviceLog(name, on: manager) else { return }
             try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
             try log.standardOutput.write(to: folder.appending(path: "\(ArtifactFolder.fileName(name)).log"), options: .atomic)
         }
+    }
+
+    private func serviceLog(_ name: String, on manager: FleetMachine, attempts: Int = 4) async throws -> CommandResult {
+        // Docker waits for nodes that are down.
+        let command = "timeout 10 docker service logs --timestamps --tail 5000 -- \(ShellWord.quote(name)) 2>&1 | tail --bytes=5M"
+        let log = try await run(command, on: manager)
+        // The client looks up the task of each line, and stops if a crashing service has just lost that task from its history.
+        guard attempts > 1, log.text.nonEmptyLines.last?.contains(/task \w{25} not found$/) == true else { return log }
+        return try await serviceLog(name, on: manager, attempts: attempts - 1)
     }
 
     private func run(_ command: String, on machine: FleetMachine?) async throws -> CommandResult {

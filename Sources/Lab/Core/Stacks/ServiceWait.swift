@@ -41,7 +41,7 @@ public struct ServiceWait {
                 failedChecks = isHopeless(status) ? failedChecks + 1 : 0
                 let mayProve = status.services.allSatisfy { $0.isComplete || $0.isOnProbation } && !status.services.isEmpty
                 if status.isComplete || failedChecks == 6 || .now >= deadline && !mayProve {
-                    return try await explained(try await withBuildsChecked(status, sample))
+                    return try await explained(try await withBuildsChecked(status, sample), sample)
                 }
                 let progress = status.services.map { "\($0.name) \($0.running)/\($0.wanted)" }.joined(separator: ", ")
                 if progress != shown { lab.events(.note("Services: \(progress)")) }
@@ -123,12 +123,15 @@ public struct ServiceWait {
         return status
     }
 
-    private func explained(_ status: StackStatus) async throws -> StackStatus {
+    private func explained(_ status: StackStatus, _ sample: SwarmSample) async throws -> StackStatus {
         var status = status
         for (index, service) in status.services.enumerated() {
-            guard let task = service.failedTask, let manager else { continue }
+            // A task without a node has no log.
+            guard let task = service.failedTask, let manager,
+                sample.tasks.contains(where: { $0.id == task && $0.nodeID?.isEmpty == false })
+            else { continue }
             let command = "timeout 20 docker service logs --raw --tail 5 -- \(ShellWord.quote(task)) 2>&1 | tail --bytes 4000"
-            let lines = ((try? await text(of: command, on: manager)) ?? []).filter { !$0.hasSuffix("has not been scheduled") }
+            let lines = (try? await text(of: command, on: manager)) ?? []
             status.services[index].output = lines.suffix(5).map { String($0.prefix(300)) }
         }
         return status

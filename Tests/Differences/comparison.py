@@ -201,6 +201,7 @@ def add_command(after: Observation, step: Step, result: Result, before: Observat
     # Lines of several objects or nodes come in any order.
     lines = sorted(filter(None, map(canonical, after.normalized(before.named(output)).splitlines())))
     place = " beside stopped containers" if step.command.endswith("network connect") and after.has_stopped_containers(step.role) else ""
+    place += f" on the {step.role}" if step.command.endswith("network disconnect") else ""
     place += " on an unavailable node" if after.availability.get(step.role) in ("pause", "drain") else ""
     after.facts[f"command {verb[0] if verb else step.line}"] = {f"{result.status} {lines}{place} leaves {after.standalone}"}
     if step.command.startswith("docker service") or "docker stack" in step.command or "engine/services/" in step.line:

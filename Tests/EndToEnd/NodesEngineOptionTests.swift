@@ -21,6 +21,8 @@ struct NodesEngineOptionTests {
             # The second server would be a container of this network.
             docker network create -d overlay --attachable --subnet 10.9.0.0/24 shared
             docker run -d --name web --network shared -p 8081:80 whoami
+            # Without a restart, this has no effect.
+            sed -i s/10.77.0.1/10.77.0.251/ /etc/docker/daemon.json
             """)
         #expect(try await host.sh("docker port web") == "80/tcp -> 127.0.0.1:8081")
         #expect(try await host.attempt("docker run --rm --network shared busybox nslookup -type=a \(host.name).").succeeded)

@@ -1,7 +1,8 @@
 import FoundationEssentials
+import Synchronization
 
 /// The options of Docker Engine that its API does not tell, from its command line and its configuration file.
-package struct EngineOptions {
+package struct EngineOptions: Sendable {
     private struct Settings: Decodable {
         var advertiseAddress: String?
         var metricsAddress: String?
@@ -56,9 +57,17 @@ package struct EngineOptions {
     /// The ID of the engine's process; nil while it does not run.
     package static var process: Int? { Int(String(decoding: file(processFile), as: UTF8.self).prefix { $0.isNumber }) }
 
+    private static let newest = Mutex<(start: Date, options: EngineOptions)?>(nil)
+
+    /// Returns the options that the engine has started with. Later changes of its file apply only to the next one.
     package static func ofThisHost() -> EngineOptions {
+        let start = start
+        if let known = newest.withLock({ $0 }), known.start == start { return known.options }
         let arguments = process.map { file("/proc/\($0)/cmdline") } ?? Data()
-        return EngineOptions(arguments: arguments.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }, file: file)
+        let options = EngineOptions(
+            arguments: arguments.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }, file: file)
+        if let start, !arguments.isEmpty { newest.withLock { $0 = (start, options) } }
+        return options
     }
 
     private static func file(_ path: String) -> Data { FileManager.default.contents(atPath: path) ?? Data() }

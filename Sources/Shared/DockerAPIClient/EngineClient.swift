@@ -71,9 +71,12 @@ public struct EngineClient: Sendable {
         }
 
         /// The engine's error message.
-        package var error: APIError {
+        package var error: APIError { APIError(status, Self.message(in: body)) }
+
+        /// Returns the text of an error that the engine has sent.
+        package static func message(in body: ByteBuffer) -> String {
             struct Message: Decodable { var message: String }
-            return APIError(status, (try? decode(Message.self).message) ?? String(buffer: body))
+            return (try? JSONDecoder().decode(Message.self, from: Data(body.readableBytesView)).message) ?? String(buffer: body)
         }
     }
 

@@ -1,4 +1,5 @@
 import DockerAPI
+import DockerAPIClient
 import DockerAPIServer
 import FoundationEssentials
 import NIOCore
@@ -66,6 +67,8 @@ struct BuildSandbox {
     /// Returns the connection to the container's standard input.
     private static func start(_ name: String, _ engine: Engine) async throws -> HTTPConnection {
         let input = try await engine.connect()
+        let timer = input.setTimeout(.minutes(5), Engine.unreachable)
+        defer { timer.cancel() }
         do {
             try await input.write(head("/containers/\(name)/attach?stream=1&stdin=1"))
             guard let attached = try await input.readHead() else { throw Engine.unreachable }
@@ -85,7 +88,6 @@ struct BuildSandbox {
 
     private static func check(_ status: Int, _ body: ByteBuffer) throws(APIError) {
         guard status >= 400 else { return }
-        let reason = (try? JSONParser.parse(body.readableBytesView))?["message"]?.string ?? String(buffer: body)
-        throw APIError(status, "cannot start a container in the build's network: \(reason)")
+        throw APIError(status, "cannot start a container in the build's network: \(EngineClient.Response.message(in: body))")
     }
 }

@@ -20,7 +20,7 @@ struct NodesHabitTests {
         let checks = [
             connectsLater, hasOneNetworkID, recreatesWithFixedAddress, sparesLabelledNetworks, runsJobsAgain, sharesAliases,
             acceptsBuiltInNetworksByID, outlivesNetworks, usesNodeLocalNetworks, isolatesInIngress, findsHostnames,
-            describesSwarmInMetrics, reportsMissingLogs,
+            sparesCopiesOfTasks, describesSwarmInMetrics, reportsMissingLogs,
         ]
         for check in checks {
             do {
@@ -31,6 +31,29 @@ struct NodesHabitTests {
                 Issue.record(error)
             }
         }
+    }
+
+    /// An image that was committed from a task passes the task's labels on.
+    private func sparesCopiesOfTasks(_ cluster: Cluster) async throws {
+        let manager = cluster[1]
+        try await manager.sh(
+            """
+            echo 1 | docker secret create original -
+            docker service create -d --name original --secret original --constraint node.role==manager \(Self.sleeper)
+            """)
+        try await cluster.running(1, of: "original")
+        try await manager.sh(
+            """
+            set -e; docker commit $(docker ps -q -f name=original) snapshot
+            docker run -d --name copy snapshot; docker run --rm snapshot true; sleep 2
+            """)
+        #expect(try await manager.sh("docker service ps original --format '{{.DesiredState}}'") == "Running")
+        #expect(try await manager.sh("docker ps -f is-task=false -f ancestor=snapshot --format '{{.Names}}'") == "copy")
+        if cluster.orchestrator == .swarmd {
+            let again = "id=$(docker ps -q -f name=original); docker stop $id; sleep 2; docker start $id 2>&1 || true"
+            #expect(try await manager.sh(again).contains("use `docker service update --force original`"))
+        }
+        try await manager.sh("docker service rm original")
     }
 
     private func isolatesInIngress(_ cluster: Cluster) async throws {

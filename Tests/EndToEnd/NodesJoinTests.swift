@@ -122,6 +122,27 @@ struct NodesJoinTests {
     }
 
     @Test(arguments: Orchestrator.underTest)
+    func `a removed node stops its tasks, and keeps the user's containers`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
+        let (manager, worker) = (cluster[1], cluster[2])
+        try await manager.sh(
+            """
+            set -e; docker network create -d overlay --attachable shared
+            docker service create -d --name web --mode global --network shared --stop-signal KILL busybox sleep 1d
+            """)
+        try await cluster.running(2, of: "web")
+        try await worker.sh("docker commit $(docker ps -q) snapshot && docker run -d --name copy --network shared snapshot")
+        try await manager.sh("docker node rm --force node-2")
+        try await eventually("the task is gone") { try await worker.sh("docker ps -a --format '{{.Names}}'") == "copy" }
+        #expect(try await worker.sh("docker network ls -f name=shared --format '{{.Driver}}'") == "overlay")
+        #expect(try await worker.sh("docker network prune -f") == "")
+        #expect(try await !worker.attempt("docker run --rm --network shared busybox true").succeeded)
+        try await worker.sh("docker swarm leave")
+        guard orchestrator == .swarmd else { return }
+        #expect(try await worker.sh("docker ps --format '{{.Names}}'; docker network ls -q -f name=shared") == "copy")
+    }
+
+    @Test(arguments: Orchestrator.underTest)
     func `a manager warns before it leaves`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 3)
         let attempt = "You are attempting to leave the swarm on a node that is participating as a manager."

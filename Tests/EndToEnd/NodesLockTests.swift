@@ -25,7 +25,8 @@ struct NodesLockTests {
         #expect(try await node.sh("docker info 2>/dev/null").contains("\n  Autolock Managers: true\n"))
         try await node.fails("docker swarm unlock", "Error: swarm is not locked")
         let id = try await cluster.id(of: node)
-        try await node.sh("docker network create -d overlay --attachable shared && docker create --network shared busybox")
+        try await node.sh(
+            "docker network create -d overlay --attachable shared && docker create --name box --network shared busybox")
 
         try await cluster.powerOff([node])
         try await cluster.powerOn([node])
@@ -36,6 +37,7 @@ struct NodesLockTests {
         #expect(try await node.sh("docker info 2>/dev/null | grep Swarm:") == " Swarm: locked")
         #expect(try await node.sh("docker network ls -q -f name=shared") == "")
         #expect(try await !node.attempt("docker run --rm --network shared busybox true").succeeded)
+        if orchestrator == .swarmd { try await node.refuses("docker network disconnect shared box", locked) }
         try await node.sh("docker network create side && docker run --rm --network side busybox true")
         try await node.refuses(
             "docker swarm leave",

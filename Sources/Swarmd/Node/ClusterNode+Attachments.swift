@@ -10,7 +10,9 @@ extension ClusterNode {
     public func attach(_ request: ContainerAttachmentRequest) async throws -> ContainerAttachment {
         let refused = "Could not attach to network \(request.network): "
         if case .locked = state { throw APIError(503, refused + APIError.locked.message) }
-        guard case .active(let node) = state else { throw APIError(503, "This node is not part of a swarm") }
+        guard case .active(let node) = state else {
+            throw APIError(503, refused + (state.error.isEmpty ? "This node is not part of a swarm" : state.error))
+        }
         let wire = WireAttachRequest.with {
             $0.network = request.network
             $0.address = request.address ?? ""

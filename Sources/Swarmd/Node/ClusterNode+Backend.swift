@@ -169,7 +169,7 @@ extension ClusterNode: SwarmBackend {
 
     /// The worker of a node without a manager. It knows the networks that the node takes part in.
     private var plainWorker: Worker? {
-        guard case .active(let node) = state, node.runningManager == nil, node.record.role == .worker else { return nil }
+        guard let node = state.node, node.runningManager == nil, node.record.role == .worker else { return nil }
         return node.agent.worker
     }
 }

@@ -13,7 +13,7 @@ enum MembershipState: Sendable {
     case locked(Membership)
     /// In a swarm.
     case active(ActiveNode)
-    /// Removed from the swarm by a manager. Its worker goes on until the node leaves.
+    /// Removed from the swarm by a manager. Its worker keeps the networks of standalone containers until the node leaves.
     case removed(ActiveNode)
     /// Unable to use its saved state, for the reason given. Nothing runs.
     case failed(String, Membership?)

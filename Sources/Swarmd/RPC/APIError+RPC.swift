@@ -68,3 +68,18 @@ public struct NotLeader: Error, RPCErrorConvertible {
         self.leader = leader.isEmpty ? nil : leader
     }
 }
+
+extension RPCError {
+    private static let removalKey = "swarm-removed"
+
+    /// Returns the refusal of a node that the managers do not know.
+    ///
+    /// - Parameter wasRemoved: false if no removal is on record, as for a node that is younger than a restored backup.
+    public static func notInSwarm(_ node: String, wasRemoved: Bool = false) -> RPCError {
+        RPCError(
+            code: .notFound, message: "node \(node) is not part of this swarm", metadata: wasRemoved ? [removalKey: "1"] : [:])
+    }
+
+    /// True if a manager has removed the refused node.
+    public var reportsRemoval: Bool { metadata[stringValues: Self.removalKey].contains("1") }
+}

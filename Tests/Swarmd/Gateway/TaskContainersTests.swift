@@ -7,8 +7,10 @@ import Testing
 @Suite(.timeLimit(.minutes(1)))
 struct TaskContainersTests {
     private static let containers = #"""
-        [{"Id":"plain1","Labels":{}},{"Id":"task1","Labels":{"com.docker.swarm.task.id":"t1"},"Big":12345678901234567890.5},
-        {"Id":"plain2","Labels":null},{"Id":"task2","Labels":{"com.docker.swarm.task.id":"t2"}}]
+        [{"Id":"plain1","Labels":{}},{"Id":"plain2","Labels":null},
+        {"Id":"task1","Names":["/a.1.t1"],"Labels":{"com.docker.swarm.task.name":"a.1.t1"},"Big":12345678901234567890.5},
+        {"Id":"copy","Names":["/copy"],"Labels":{"com.docker.swarm.task.name":"a.1.t1"}},
+        {"Id":"task2","Names":["/other/link","/a.2.t2"],"Labels":{"com.docker.swarm.task.name":"a.2.t2"}}]
         """#
 
     private static func ask(_ query: String) async throws -> (status: Int, text: String, ids: [String]) {
@@ -36,7 +38,8 @@ struct TaskContainersTests {
         let tasks = try await Self.ask(#"filters={"is-task":["true"],"label":["x"]}"#)
         #expect(
             tasks.status == 200 && tasks.ids == ["task1", "task2"] && tasks.text.contains("12345678901234567890.5"), "\(tasks)")
-        #expect(try await Self.ask(#"all=1&filters={"is-task":{"0":true},"label":{"x":true}}"#).ids == ["plain1", "plain2"])
+        #expect(
+            try await Self.ask(#"all=1&filters={"is-task":{"0":true},"label":{"x":true}}"#).ids == ["plain1", "plain2", "copy"])
         #expect(try await Self.ask(#"limit=1&filters={"is-task":["1"],"label":["x"]}"#).ids == ["task1"])
     }
 

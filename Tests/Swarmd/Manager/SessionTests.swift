@@ -17,6 +17,7 @@ import Testing
         state.nodes["a"] = Versioned(RolePlanTests.node("a", is: .worker, desired: .worker), version: 1)
         state.removed = ["b"]
         #expect((DispatcherService.ending(of: "b", as: state) as? RPCError)?.code == .notFound)
+        #expect((DispatcherService.ending(of: "b", as: state) as? RPCError)?.reportsRemoval == true)
         #expect(DispatcherService.ending(of: "a", as: state) is NotLeader)
         // The copy does not include a new node yet.
         #expect(DispatcherService.ending(of: "c", as: state) is NotLeader)

@@ -86,3 +86,8 @@ struct AttachableContainer: Decodable, Sendable {
         addresses = Set(networks.values.compactMap { $0.requested?.address })
     }
 }
+
+extension Attachment {
+    /// Resumes a reservation that an earlier process has saved.
+    init(saved task: TaskRecord) { self.init(task: task, since: .now, isAssigned: true) }
+}

@@ -126,7 +126,7 @@ extension Worker {
         let isConfined = attachments(of: found.id).contains { nodeNetworks.networks[$0.networkID ?? ""]?.isInternal == true }
         let hasLocalExit = isConfined ? (try? await engine.hasLocalExit(found)) == true : false
         let own = attachments(of: found.id)
-        let entry = found.config.labels?[TaskLabels.taskID].flatMap { entries[$0] }
+        let entry = entry(of: found)
         let overlays = own.count { $0.address != nil } + (entry?.task.networks.count { $0.localSpec == nil } ?? 0)
         let hasLocalNetworks = found.networkSettings?.networks?.count ?? 0 > overlays
         let resolver = (found.host?.nameservers ?? []).isEmpty ? EngineResolver(process: found.state.pid) : nil
@@ -156,6 +156,12 @@ extension Worker {
         }
         // The container of a task starts only once.
         if entry == nil { await updateGate(for: found) }
+    }
+
+    /// Returns the task that a container runs. See `TaskLabels.areOwn`.
+    private func entry(of found: ContainerInspection) -> Entry? {
+        guard let entry = found.config.labels?[TaskLabels.taskID].flatMap({ entries[$0] }) else { return nil }
+        return found.name == "/\(entry.task.name)" || found.id == entry.task.status.container?.id ? entry : nil
     }
 
     /// Makes sure that other nodes can reach a running container. See `ContainerAddresses`.

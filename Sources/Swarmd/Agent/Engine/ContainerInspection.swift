@@ -1,3 +1,5 @@
+import SwarmModel
+
 /// The used part of `GET /containers/{id}/json`.
 struct ContainerInspection: Decodable, Sendable, Equatable {
     var id: String
@@ -119,14 +121,17 @@ struct ContainerInspection: Decodable, Sendable, Equatable {
 /// The used part of a `GET /containers/json` entry.
 struct ContainerSummary: Decodable, Sendable, Equatable {
     var id: String
+    var names: [String]?
     /// See `ContainerInspection.State.status`.
     var state: String
     var labels: [String: String]?
 
     var taskID: String { labels?[TaskLabels.taskID] ?? "" }
+    var hasTaskName: Bool { TaskLabels.areOwn(names: names ?? []) { labels?[$0] } }
 
     enum CodingKeys: String, CodingKey {
         case id = "Id"
+        case names = "Names"
         case state = "State"
         case labels = "Labels"
     }

@@ -2,6 +2,7 @@ import DockerAPI
 import DockerAPIClient
 import FoundationEssentials
 import NIOCore
+import SwarmModel
 
 extension EngineClient {
     /// Creates a container in all its networks and returns its ID.

@@ -1,11 +1,13 @@
 import DockerAPI
 import DockerAPIClient
 import FoundationEssentials
+import SwarmModel
 
-/// A change of a task's container.
+/// A change of a container with the labels of a task.
 struct ContainerEvent: Sendable, Equatable {
     var taskID: String
     var containerID: String
+    var hasTaskName: Bool
     var kind: Kind
 
     enum Kind: Sendable, Equatable {
@@ -21,8 +23,10 @@ struct ContainerEvent: Sendable, Equatable {
         guard message.kind == "container", let taskID = message.actor.attributes?[TaskLabels.taskID] else { return nil }
         self.taskID = taskID
         containerID = message.actor.id
+        let attributes = message.actor.attributes ?? [:]
+        hasTaskName = TaskLabels.areOwn(names: [attributes["name"] ?? ""]) { attributes[$0] }
         switch message.action {
-        case "die": kind = .died(code: message.actor.attributes?["exitCode"].flatMap(Int.init) ?? 0)
+        case "die": kind = .died(code: attributes["exitCode"].flatMap(Int.init) ?? 0)
         case "oom": kind = .ranOutOfMemory
         case "destroy": kind = .destroyed
         case "health_status: healthy": kind = .healthy

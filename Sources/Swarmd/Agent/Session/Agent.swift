@@ -53,7 +53,8 @@ public struct Agent: Sendable {
         case unreachable(String)
         /// The leader does not support the node's version.
         case refused(String)
-        case removed
+        /// The managers do not know the node.
+        case removed(isOnRecord: Bool)
     }
 
     /// Holds sessions until cancelled, or until the node is removed from the swarm.
@@ -95,8 +96,10 @@ public struct Agent: Sendable {
                 await host.sessionChanged(error: reason)
                 logger.debug("no session", metadata: ["manager": "\(address)", "reason": "\(reason)"])
                 try await Task.sleep(for: jittered(timing.retryDelay.longest))
-            case .removed:
+            case .removed(let isOnRecord):
                 await host.removed()
+                // Without a record, the managers may have lost these tasks with an old backup, and nothing replaces them.
+                if isOnRecord { await worker?.removeTasks() }
                 return
             }
         }
@@ -152,7 +155,7 @@ public struct Agent: Sendable {
             }
         } catch let error as RPCError {
             if let notLeader = NotLeader(error) { return .notLeader(notLeader.leader) }
-            if error.code == .notFound { return .removed }
+            if error.code == .notFound { return .removed(isOnRecord: error.reportsRemoval) }
             if error.code == .permissionDenied { return .refused(error.message) }
             return .unreachable("\(error.message)\(error.cause.map { ": \($0)" } ?? "")")
         } catch {

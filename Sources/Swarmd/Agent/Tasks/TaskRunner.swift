@@ -126,6 +126,8 @@ actor TaskRunner {
     }
 
     func observe(_ event: ContainerEvent) {
+        // The ID is unknown until the engine has answered, and the user may rename the container.
+        guard event.hasTaskName || event.containerID == container else { return }
         switch event.kind {
         case .died(let code): exit = (code, cause)
         case .ranOutOfMemory: cause = "out of memory"

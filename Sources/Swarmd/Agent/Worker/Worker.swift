@@ -130,7 +130,7 @@ public actor Worker {
         hasLoaded = true
         for task in store.load() {
             if task.isAttachment {
-                attachments[task.id] = Attachment(task: task, since: .now, isAssigned: true)
+                attachments[task.id] = Attachment(saved: task)
                 unreported.insert(task.id)
                 attachmentSignal.yield()
             } else {
@@ -176,6 +176,12 @@ public actor Worker {
             for entry in entries.values where entry.task.status.state < .running { await entry.runner.dependenciesArrived() }
         }
         if isFirst { removeOrphans() }
+    }
+
+    /// Stops and removes the tasks of a node that was removed from the swarm. Their replacements run elsewhere.
+    func removeTasks() async {
+        load()
+        for entry in entries.values { await entry.runner.remove() }
     }
 
     /// Passes the newest networks to the data plane. If calls overlap, the last state to arrive is the newest one.
@@ -352,7 +358,7 @@ extension Worker {
     /// Catches up with the engine after a gap in its events.
     private func resync() async throws {
         isFollowingEngine = true
-        let containers = try await engine.containers(of: configuration.nodeID)
+        let containers = try await engine.containers(of: configuration.nodeID).filter(\.hasTaskName)
         let states = Dictionary(containers.map { ($0.taskID, $0.state) }) { first, _ in first }
         for (id, entry) in entries { await entry.runner.observe(listed: states[id]) }
         removeOrphans()
@@ -366,7 +372,8 @@ extension Worker {
         orphanRemoval = Task {
             for taskID in files.taskIDs() where entries[taskID] == nil { files.removeAll(of: taskID) }
             do {
-                for container in try await engine.containers(of: configuration.nodeID) where entries[container.taskID] == nil {
+                for container in try await engine.containers(of: configuration.nodeID)
+                where container.hasTaskName && entries[container.taskID] == nil {
                     logger.info(
                         "removing orphaned container",
                         metadata: ["container": "\(container.id)"])
@@ -382,14 +389,18 @@ extension Worker {
 
     /// Removes all containers, networks and files of a node that leaves the swarm. Call it after `run` has ended.
     public func removeAll() async {
-        // A locked manager has not loaded its reservations.
-        for task in store.load() where task.isAttachment && attachments[task.id] == nil {
-            attachments[task.id] = Attachment(task: task, since: .now, isAssigned: true)
+        // A locked manager has loaded nothing.
+        let saved = store.load()
+        for task in saved where task.isAttachment && attachments[task.id] == nil {
+            attachments[task.id] = Attachment(saved: task)
         }
+        let known = Set(saved.filter { !$0.isAttachment }.compactMap(\.status.container?.id))
         store.removeAll()
         for taskID in files.taskIDs() { files.removeAll(of: taskID) }
         do {
-            for container in try await engine.containers(of: nil) { try await engine.remove(container.id) }
+            for container in try await engine.containers(of: nil) where container.hasTaskName || known.contains(container.id) {
+                try await engine.remove(container.id)
+            }
         } catch {
             logger.warning("cannot remove task containers", metadata: ["error": "\(error)"])
         }

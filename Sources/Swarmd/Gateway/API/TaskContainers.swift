@@ -1,12 +1,13 @@
 import DockerAPI
+import DockerAPIClient
 import DockerAPIServer
 import FoundationEssentials
 import NIOCore
+import SwarmModel
 
 /// Answers requests about containers. To the engine, those of tasks are ordinary ones, and swarm networks have other IDs.
 enum TaskContainers {
     private static let filter = "is-task"
-    static let label = "com.docker.swarm.task.id"
 
     /// Answers `GET /containers/{id}/json`.
     ///
@@ -21,15 +22,17 @@ enum TaskContainers {
         guard response.status == 200, var container = try? JSONParser.parse(response.body.readableBytesView) else {
             return unchanged
         }
-        guard let task = container["Config"]?["Labels"]?[label]?.string else {
-            guard let id = container["Id"]?.string, let server = container["HostConfig"]?["Dns"]?.elements.first?.string,
-                let requested = await backend.nameservers(of: id, behind: server)
-            else { return unchanged }
+        let labels = container["Config"]?["Labels"]
+        let isTask = TaskLabels.areOwn(names: [container["Name"]?.string ?? ""]) { labels?[$0]?.string }
+        if !isTask, let id = container["Id"]?.string, let server = container["HostConfig"]?["Dns"]?.elements.first?.string,
+            let requested = await backend.nameservers(of: id, behind: server)
+        {
             container["HostConfig"]?["Dns"] = .array(requested.map(JSONValue.string))
             let derived = container["NetworkSettings"]?["Networks"]?.members.map { EndpointDraft($0.value).derivedMAC } ?? []
             if derived.contains(container["Config"]?["MacAddress"]?.string) { container["Config"]?["MacAddress"] = nil }
             return .json(container, insteadOf: response.body)
         }
+        guard let task = labels?[TaskLabels.taskID]?.string else { return unchanged }
         func removeSecrets(from mounts: inout JSONValue?) {
             guard case .array(let all) = mounts else { return }
             mounts = .array(all.filter { $0["Source"]?.string?.contains("/tasks/\(task)/") != true })
@@ -40,6 +43,17 @@ enum TaskContainers {
             container["HostConfig"] = host
         }
         return .json(container, insteadOf: response.body)
+    }
+
+    /// Explains why the engine cannot start a task's container again.
+    ///
+    /// - Throws: Status 409 if it misses the files of secrets or configs.
+    static func checkStart(_ response: EngineClient.Response, ofService service: String) throws(APIError) {
+        guard response.status >= 400, response.error.message.contains(#//tasks/\w{25}/\d/#) else { return }
+        throw APIError(
+            409,
+            "this container cannot start again: its task has ended, and its secrets and configs were erased. "
+                + "To restart the service, use `docker service update --force \(service)`")
     }
 
     /// Answers `GET /system/df`, which lists containers, too.
@@ -77,7 +91,8 @@ enum TaskContainers {
         let body = await ids.translated(containers: response.body)
         guard response.status == 200, !wanted.isEmpty else { return .json(body, status: response.status) }
         let matching = try JSONParser.parse(body.readableBytesView).elements.filter { container in
-            (container["Labels"]?[label] != nil) == areTasks
+            let names = container["Names"]?.elements.compactMap(\.string) ?? []
+            return TaskLabels.areOwn(names: names) { container["Labels"]?[$0]?.string } == areTasks
         }
         return .json(.array(limit > 0 ? Array(matching.prefix(limit)) : matching))
     }

@@ -72,10 +72,12 @@ extension ClientSession {
             return try await forward(head, request, .engine, &engine)
         }
         do {
-            try await containerNetworks(for: target, availability).rejoin(name)
-            if let container = try await service.backend.checkStart(of: PercentEncoding.encode(name)) {
+            let owner = try await containerNetworks(for: target, availability).rejoin(name)
+            let attached = try await service.backend.checkStart(of: PercentEncoding.encode(name))
+            if owner != nil || attached != nil {
                 let response = try await service.engine.forward(head, body: nil, within: .hours(24))
-                await service.backend.started(container)
+                if let attached { await service.backend.started(attached) }
+                if let owner { try TaskContainers.checkStart(response, ofService: owner) }
                 return try await reply(
                     response.status < 400 ? .empty(response.status) : .json(response.body, status: response.status), to: request)
             }
@@ -105,9 +107,10 @@ extension ClientSession {
         return try await forward(head, request, .engine, &engine)
     }
 
-    /// A locked manager keeps its networks for the containers that run. The engine would hand out their addresses a second time.
+    /// Until a node leaves, it keeps its networks for the containers that run, also while it is locked or removed. The engine would hand
+    /// out their addresses a second time.
     private static func hasSwarmNetworks(_ availability: String) -> Bool {
-        availability.hasPrefix("active") || availability == "locked"
+        !["inactive", "pending"].contains(availability)
     }
 
     private func containerNetworks(for target: RequestTarget, _ availability: String) -> ContainerNetworks {

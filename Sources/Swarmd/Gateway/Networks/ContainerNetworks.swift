@@ -171,17 +171,22 @@ struct ContainerNetworks: Sendable {
             case host = "HostConfig"
         }
 
-        var isTask: Bool { config?.labels?[TaskContainers.label] != nil }
+        var service: String? {
+            TaskLabels.areOwn(names: [name]) { config?.labels?[$0] } ? config?.labels?[TaskLabels.serviceName] : nil
+        }
 
         func isIn(_ network: String) -> Bool { settings?.networks?[network] != nil }
     }
 
     /// Reserves the addresses that a container lacks for its next start, because networks were removed and created again.
-    func rejoin(_ name: String) async throws {
-        guard let container = try? await inspect(name).container, !container.isTask else { return }
+    ///
+    /// - Returns: The service whose task the container is; nil for a standalone container.
+    func rejoin(_ name: String) async throws -> String? {
+        guard let container = try? await inspect(name).container else { return nil }
+        if let service = container.service { return service }
         let attached = await backend.attachedNetworks(of: container.id)
         for (network, former) in container.settings?.networks ?? [:]
-        where NetworkLookup.isName(network) && !["default", "bridge", "host", "none"].contains(network) {
+        where NetworkLookup.isName(network) && ContainerDraft.mayBelongToSwarm(network) {
             // Asks only the engine, so that containers start without a manager.
             if let local = try await lookup.local(network), local.swarmID.map(attached.contains) ?? true { continue }
             let owner = try await owner(of: network)
@@ -199,6 +204,7 @@ struct ContainerNetworks: Sendable {
                 try await connect(at: nil)
             }
         }
+        return nil
     }
 
     /// - Returns: Nil if only the engine is responsible.
@@ -248,9 +254,14 @@ struct ContainerNetworks: Sendable {
     /// - Returns: Nil if only the engine is responsible.
     func disconnect(from network: String, _ body: ByteBuffer) async throws -> Response? {
         guard let container = Self.container(in: body) else { return nil }
-        guard let global = try await lookup.find(network) else {
-            return try await forward("disconnect", of: container, network: network, body)
+        let global: NetworkResource?
+        do {
+            global = try await lookup.find(network)
+        } catch let error as APIError where error.status == 404 && !lookup.isManager {
+            // Only the engine's counterpart was found. The node says why, for example that it is locked.
+            global = try await backend.network(network, verbose: false)
         }
+        guard let global else { return try await forward("disconnect", of: container, network: network, body) }
         let existing = try await inspect(container).container
         let response = try await engine.post(lookup.prefix + "/networks/\(global.name)/disconnect", body: body)
         if response.status == 200, let existing { await backend.release(container: existing.id, from: global.id) }

@@ -56,15 +56,11 @@ struct Authorization: ServerInterceptor {
         if !isRemoved, service == WireDispatcher.descriptor, state?.unreadable[StoreKey.node(peer.nodeID)] != nil { return }
         guard !isRemoved, let node = try await mappingErrors({ try await objects.node(peer.nodeID) })?.value else {
             warnings.warn(peer.nodeID, "a node that is not part of this swarm still has a certificate, and was refused")
-            throw Self.unknown(peer.nodeID)
+            throw RPCError.notInSwarm(peer.nodeID, wasRemoved: isRemoved)
         }
         guard isAllowed(node) else {
             throw RPCError(code: .permissionDenied, message: "node \(node.id) is not a manager of this swarm")
         }
-    }
-
-    static func unknown(_ node: String) -> RPCError {
-        RPCError(code: .notFound, message: "node \(node) is not part of this swarm")
     }
 }
 

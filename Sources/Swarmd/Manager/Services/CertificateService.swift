@@ -108,7 +108,7 @@ struct CertificateService: WireCertificateAuthority.SimpleServiceProtocol {
         _ request: WireIssueNodeCertificateRequest, for peer: PeerIdentity, check: (Node) throws -> Void = { _ in }
     ) async throws -> WireIssueNodeCertificateResponse {
         let cluster = try await objects.cluster().value
-        guard let node = try await objects.node(peer.nodeID)?.value else { throw Authorization.unknown(peer.nodeID) }
+        guard let node = try await objects.node(peer.nodeID)?.value else { throw RPCError.notInSwarm(peer.nodeID) }
         try check(node)
         let (response, expiry) = try issue(request, id: node.id, role: node.role, cluster: cluster)
         let renewed = try await objects.changeNode(node.id) { node in
@@ -116,7 +116,7 @@ struct CertificateService: WireCertificateAuthority.SimpleServiceProtocol {
             node.certificateExpiry = expiry
             return node
         }
-        guard renewed != nil else { throw Authorization.unknown(node.id) }
+        guard renewed != nil else { throw RPCError.notInSwarm(node.id) }
         return response
     }
 

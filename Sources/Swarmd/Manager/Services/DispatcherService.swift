@@ -125,7 +125,8 @@ struct DispatcherService: WireDispatcher.SimpleServiceProtocol {
     /// proves no removal: it may not include a new node yet.
     static func ending(of node: String, as state: ClusterState?) -> any Error {
         guard let state else { return NotLeader(leader: nil) }
-        return state.removed.contains(node) ? Authorization.unknown(node) : NotLeader(leader: state.leader?.address)
+        guard state.removed.contains(node) else { return NotLeader(leader: state.leader?.address) }
+        return RPCError.notInSwarm(node, wasRemoved: true)
     }
 
     func publishLogs(

@@ -323,7 +323,7 @@ actor FakeEngine {
 
     private func emit(_ action: String, _ id: String, _ more: [String: String] = [:]) {
         guard let container = containers[id] else { return }
-        let attributes = container.labels.merging(more) { _, more in more }
+        let attributes = container.labels.merging(more) { _, more in more }.merging(["name": container.name]) { _, name in name }
         let event = JSON.object([
             "Type": .string("container"), "Action": .string(action), "scope": .string("local"),
             "Actor": .object(["ID": .string(id), "Attributes": .object(attributes.mapValues(JSON.string))]),

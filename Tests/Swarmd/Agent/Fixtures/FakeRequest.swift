@@ -88,7 +88,8 @@ enum JSON: Sendable, Equatable, Codable {
 extension FakeEngine.Container {
     var summary: JSON {
         .object([
-            "Id": .string(id), "State": .string(state), "Labels": .object(labels.mapValues(JSON.string)),
+            "Id": .string(id), "Names": .array([.string("/\(name)")]), "State": .string(state),
+            "Labels": .object(labels.mapValues(JSON.string)),
             "NetworkSettings": .object(["Networks": configuration["NetworkingConfig"]?.object?["EndpointsConfig"] ?? .object([:])]
             ),
         ])

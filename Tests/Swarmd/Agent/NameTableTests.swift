@@ -111,10 +111,12 @@ import Testing
         }
     }
 
-    @Test func `existing names have no records of other types`() throws {
+    @Test func `existing names have no IPv6 address or mail server, and other types are forwarded`() throws {
         for name in ["web", "tasks.web", "web.1.t1", "blue", "peers"] {
             #expect(try Self.ask(name, .aaaa, from: "10.0.1.11") == .records([]))
-            #expect(try Self.ask(name, RecordType(rawValue: 15), from: "10.0.1.11") == .records([]))
+            #expect(try Self.ask(name, .mx, from: "10.0.1.11") == .records([]))
+            // TXT
+            #expect(try Self.ask(name, RecordType(rawValue: 16), from: "10.0.1.11") == .forward(try Self.servers("192.0.2.1")))
         }
         #expect(try Self.ask("empty", .aaaa, from: "10.0.1.11") == .noSuchName)
         #expect(try Self.ask("nothing", .aaaa, from: "10.0.1.11") == .forward(try Self.servers("192.0.2.1")))

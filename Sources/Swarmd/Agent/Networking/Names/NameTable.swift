@@ -94,14 +94,18 @@ public struct NameTable: NameSource {
         }
         guard let key = question.name.key else { return forward(client) }
         if let address = IPv4Address(reverseName: key) { return reverse(address, question, client) }
+        // An alias may be a public domain. Its other records, such as those for ACME and SPF, stay visible.
+        guard Self.ownTypes.contains(question.type) else { return forward(client) }
         guard var addresses = client.links[key].flatMap({ find($0, client) }) ?? find(key, client) else { return forward(client) }
         // The name of a service in `dnsrr` mode does not exist until it has a ready task.
         if addresses.isEmpty { return .noSuchName }
-        // The name exists, but has no records of other types. Do not forward.
+        // The name exists. Without records of these types, clients use its IPv4 address.
         guard question.type == .a || question.type == .any else { return .records([]) }
         addresses.shuffle(using: &random)
         return .records(addresses.map { Record(question.name, .a($0), timeToLive: Self.timeToLive) })
     }
+
+    private static let ownTypes: [RecordType] = [.a, .aaaa, .mx, .any]
 
     private func forward(_ client: Client) -> NameAnswer { .forward(client.isInternal ? [] : client.upstreams ?? upstreams) }
 

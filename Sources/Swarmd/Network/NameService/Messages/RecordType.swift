@@ -7,6 +7,8 @@ public struct RecordType: RawRepresentable, Sendable, Hashable {
     public static let a = RecordType(rawValue: 1)
     /// A domain name; used for reverse lookups.
     public static let ptr = RecordType(rawValue: 12)
+    /// A mail server.
+    public static let mx = RecordType(rawValue: 15)
     /// An IPv6 address (RFC 3596).
     public static let aaaa = RecordType(rawValue: 28)
     /// EDNS data (RFC 6891).

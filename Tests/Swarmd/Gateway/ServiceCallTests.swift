@@ -142,6 +142,7 @@ struct ServiceCallTests {
             ("services", #"{"mode":["replicated","global-job"]}"#, ["s1abc", "s2abd"]),
             ("services", #"{"runtime":["plugin"]}"#, []),
             ("secrets", #"{"name":["one"]}"#, ["d1", "d2"]), ("secrets", #"{"names":["one"]}"#, ["d1"]),
+            ("secrets", #"{"name":["ONE"]}"#, ["d1", "d2"]), ("secrets", #"{"names":["One"]}"#, ["d1"]),
             ("secrets", #"{"names":["one"],"id":["d2"]}"#, ["d1", "d2"]), ("secrets", #"{"label":["a=b"]}"#, ["d1"]),
         ])
     func `services, secrets and configs are filtered`(collection: String, filters: String, ids: [String]) async throws {

@@ -37,6 +37,11 @@ import Testing
         #expect(try await control.data(.config, "c").spec.labels == [:])
     }
 
+    @Test(arguments: TaskData.Kind.allCases) func `names match in any case`(kind: TaskData.Kind) async throws {
+        let id = try await fixture.createData(kind, "Key")
+        #expect(try await control.data(kind, "kEY").id == id)
+    }
+
     @Test(arguments: TaskData.Kind.allCases) func `names are unique for each kind`(kind: TaskData.Kind) async throws {
         let id = try await fixture.createData(kind, "x")
         #expect(

@@ -31,11 +31,11 @@ struct DataFilter {
         self.filters = filters
     }
 
-    /// An object must match one of the names or IDs, and all labels.
+    /// An object must match one of the names or IDs, and all labels. Names match in any case.
     func includes(_ data: SwarmData) -> Bool {
-        let name = data.spec.name ?? ""
+        let name = (data.spec.name ?? "").lowercased()
         let isNamed =
-            filters["names"].contains(name) || filters["name"].contains { name.hasPrefix($0) }
+            filters["names"].contains { name == $0.lowercased() } || filters["name"].contains { name.hasPrefix($0.lowercased()) }
             || filters["id"].contains { data.id.hasPrefix($0) }
         let isAnyone = filters["names"].isEmpty && filters["name"].isEmpty && filters["id"].isEmpty
         return (isAnyone || isNamed) && filters.matchesLabels("label", data.spec.labels ?? [:])

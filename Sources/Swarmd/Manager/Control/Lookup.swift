@@ -34,7 +34,11 @@ extension ClusterState {
         try Lookup.find("network", name, in: networks.inOrder)
     }
 
+    /// Unlike other names, those of secrets and configs match in any case.
     func data(_ kind: TaskData.Kind, _ name: String) throws(APIError) -> Versioned<TaskData> {
-        try Lookup.find(kind.noun, name, in: data(kind))
+        let (all, key) = (data(kind), name.lowercased())
+        let isExact = all.contains { $0.value.id == name || $0.value.name == name }
+        if !isExact, let found = all.first(where: { $0.value.name.lowercased() == key }) { return found }
+        return try Lookup.find(kind.noun, name, in: all)
     }
 }

@@ -180,6 +180,9 @@ class Observation:
             name = service["Spec"]["Name"]
             places = service["Endpoint"].get("VirtualIPs", [])
             endpoint = service["Endpoint"] | {"VirtualIPs": [place for place in places if "Addr" in place]}
+            for key, spec in ((key, service.get(key, {})) for key in ("Spec", "PreviousSpec")):
+                if spec.get("TaskTemplate", {}).get("Networks"):
+                    self._add(f"service {name} {key}.ignored Networks", spec.pop("Networks", None))
             self._add(f"service {name}", service | {"Endpoint": None})
             self._add(f"service {name} {'' if endpoint['VirtualIPs'] or endpoint.get('Ports') else 'empty '}Endpoint", endpoint, ".")
             self._add(f"service {name} VirtualIPs without address", [place["NetworkID"] for place in places if "Addr" not in place])

@@ -49,8 +49,10 @@ struct NodesHabitTests {
             """)
         #expect(try await manager.sh("docker service ps original --format '{{.DesiredState}}'") == "Running")
         #expect(try await manager.sh("docker ps -f is-task=false -f ancestor=snapshot --format '{{.Names}}'") == "copy")
+        try await manager.sh("docker rename $(docker ps -q -f name=original) renamed")
+        #expect(try await manager.sh("docker ps -f is-task=true -f name=renamed --format '{{.Names}}'") == "renamed")
         if cluster.orchestrator == .swarmd {
-            let again = "id=$(docker ps -q -f name=original); docker stop $id; sleep 2; docker start $id 2>&1 || true"
+            let again = "docker stop renamed; sleep 2; docker start renamed 2>&1 || true"
             #expect(try await manager.sh(again).contains("use `docker service update --force original`"))
         }
         try await manager.sh("docker service rm original")

@@ -188,7 +188,8 @@ struct ClientSession {
             case .predefinedNetwork(let name):
                 _ = try await service.backend.control()
                 response = try await PredefinedNetwork.inspect(name, target, service.engine)
-            case .listContainers: response = try await TaskContainers.list(target, service.engine, service.networkIDs)
+            case .listContainers:
+                response = try await TaskContainers.list(target, service.engine, service.networkIDs, service.backend)
             case .inspectContainer:
                 response = try await TaskContainers.inspect(request.target, service.engine, service.networkIDs, service.backend)
             case .diskUsage: response = try await TaskContainers.diskUsage(request.target, service.engine, service.networkIDs)

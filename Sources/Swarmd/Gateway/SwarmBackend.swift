@@ -53,6 +53,8 @@ public protocol SwarmBackend: Sendable {
     ///
     /// - Parameter network: the swarm's ID of it.
     func release(container: String, from network: String) async
+    /// Returns the IDs of the containers that this node's tasks have reported.
+    func taskContainers() async -> Set<String>
     /// Returns the IDs of the networks in which the container with this ID has an address reserved.
     func attachedNetworks(of container: String) async -> Set<String>
     /// Checks that a standalone container may start with its addresses. `started` must follow if it returns an ID.

@@ -17,6 +17,7 @@ package enum TaskLabels {
     /// Returns true if a container has the name of the task in its labels.
     ///
     /// The labels alone prove nothing: `docker commit` puts them into an image, and from there into the user's own containers.
+    /// After `docker rename`, only the node's worker knows a task's container.
     ///
     /// - Parameter label: returns the value of one of the container's labels.
     package static func areOwn(names: [String], label: (String) -> String?) -> Bool {

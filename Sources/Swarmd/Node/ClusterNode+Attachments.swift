@@ -58,6 +58,8 @@ extension ClusterNode {
         await state.node?.agent.worker.attachedNetworks(of: container) ?? []
     }
 
+    public func taskContainers() async -> Set<String> { await state.node?.agent.worker.taskContainers ?? [] }
+
     public func nameservers(of container: String, behind server: String) async -> [String]? {
         await state.node?.agent.worker.nameservers(of: container, behind: server)
     }

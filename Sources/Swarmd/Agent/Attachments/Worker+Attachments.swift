@@ -161,7 +161,8 @@ extension Worker {
     /// Returns the task that a container runs. See `TaskLabels.areOwn`.
     private func entry(of found: ContainerInspection) -> Entry? {
         guard let entry = found.config.labels?[TaskLabels.taskID].flatMap({ entries[$0] }) else { return nil }
-        return found.name == "/\(entry.task.name)" || found.id == entry.task.status.container?.id ? entry : nil
+        let hasTaskName = TaskLabels.areOwn(names: [found.name ?? ""]) { found.config.labels?[$0] }
+        return hasTaskName || found.id == entry.task.status.container?.id ? entry : nil
     }
 
     /// Makes sure that other nodes can reach a running container. See `ContainerAddresses`.

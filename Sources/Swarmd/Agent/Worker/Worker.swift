@@ -353,6 +353,9 @@ extension Worker {
         }
     }
 
+    /// The IDs of the containers that tasks have reported.
+    public var taskContainers: Set<String> { Set(entries.values.compactMap(\.task.status.container?.id)) }
+
     private func runner(of taskID: String) -> TaskRunner? { entries[taskID]?.runner }
 
     /// Catches up with the engine after a gap in its events.

@@ -69,7 +69,9 @@ enum TaskContainers {
     }
 
     /// Answers `GET /containers/json`.
-    static func list(_ target: RequestTarget, _ engine: Engine, _ ids: NetworkIDs) async throws -> Response {
+    static func list(_ target: RequestTarget, _ engine: Engine, _ ids: NetworkIDs, _ backend: any SwarmBackend) async throws
+        -> Response
+    {
         var filters = try Filters(target.value("filters"))
         if !filters["network"].isEmpty {
             for id in await ids.localIDs(for: filters["network"]) { filters.insert(id, for: "network") }
@@ -90,9 +92,11 @@ enum TaskContainers {
         let response = try await engine.get(target.text, within: .minutes(5))
         let body = await ids.translated(containers: response.body)
         guard response.status == 200, !wanted.isEmpty else { return .json(body, status: response.status) }
+        let known = await backend.taskContainers()
         let matching = try JSONParser.parse(body.readableBytesView).elements.filter { container in
             let names = container["Names"]?.elements.compactMap(\.string) ?? []
-            return TaskLabels.areOwn(names: names) { container["Labels"]?[$0]?.string } == areTasks
+            let hasTaskName = TaskLabels.areOwn(names: names) { container["Labels"]?[$0]?.string }
+            return (hasTaskName || known.contains(container["Id"]?.string ?? "")) == areTasks
         }
         return .json(.array(limit > 0 ? Array(matching.prefix(limit)) : matching))
     }

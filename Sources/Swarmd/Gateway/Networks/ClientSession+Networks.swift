@@ -72,7 +72,12 @@ extension ClientSession {
             return try await forward(head, request, .engine, &engine)
         }
         do {
-            let owner = try await containerNetworks(for: target, availability).rejoin(name)
+            let networks = containerNetworks(for: target, availability)
+            var owner: String?
+            if let container = try? await networks.inspect(name).container {
+                owner = await networks.service(of: container)
+                if owner == nil { try await networks.rejoin(container) }
+            }
             let attached = try await service.backend.checkStart(of: PercentEncoding.encode(name))
             if owner != nil || attached != nil {
                 let response = try await service.engine.forward(head, body: nil, within: .hours(24))

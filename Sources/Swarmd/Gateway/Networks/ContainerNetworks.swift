@@ -116,7 +116,7 @@ struct ContainerNetworks: Sendable {
         enum CodingKeys: String, CodingKey { case container = "Container" }
     }
 
-    private struct Container: Decodable {
+    struct Container: Decodable {
         struct State: Decodable {
             var isRunning: Bool
             enum CodingKeys: String, CodingKey { case isRunning = "Running" }
@@ -171,19 +171,19 @@ struct ContainerNetworks: Sendable {
             case host = "HostConfig"
         }
 
-        var service: String? {
-            TaskLabels.areOwn(names: [name]) { config?.labels?[$0] } ? config?.labels?[TaskLabels.serviceName] : nil
-        }
-
         func isIn(_ network: String) -> Bool { settings?.networks?[network] != nil }
     }
 
-    /// Reserves the addresses that a container lacks for its next start, because networks were removed and created again.
-    ///
-    /// - Returns: The service whose task the container is; nil for a standalone container.
-    func rejoin(_ name: String) async throws -> String? {
-        guard let container = try? await inspect(name).container else { return nil }
-        if let service = container.service { return service }
+    /// Returns the service whose task a container runs; nil for a standalone container.
+    func service(of container: Container) async -> String? {
+        guard let labels = container.config?.labels, let service = labels[TaskLabels.serviceName] else { return nil }
+        if TaskLabels.areOwn(names: [container.name], label: { labels[$0] }) { return service }
+        return await backend.taskContainers().contains(container.id) ? service : nil
+    }
+
+    /// Reserves the addresses that a standalone container lacks for its next start, because networks were removed and created
+    /// again.
+    func rejoin(_ container: Container) async throws {
         let attached = await backend.attachedNetworks(of: container.id)
         for (network, former) in container.settings?.networks ?? [:]
         where NetworkLookup.isName(network) && ContainerDraft.mayBelongToSwarm(network) {
@@ -204,7 +204,6 @@ struct ContainerNetworks: Sendable {
                 try await connect(at: nil)
             }
         }
-        return nil
     }
 
     /// - Returns: Nil if only the engine is responsible.
@@ -283,7 +282,7 @@ struct ContainerNetworks: Sendable {
     }
 
     /// - Returns: The container, or nil and the engine's error.
-    private func inspect(_ name: String) async throws -> (container: Container?, response: Response) {
+    func inspect(_ name: String) async throws -> (container: Container?, response: Response) {
         let response = try await engine.get(lookup.prefix + "/containers/\(PercentEncoding.encode(name))/json")
         let container =
             response.status == 200

@@ -179,6 +179,7 @@ actor FakeBackend: SwarmBackend, SwarmControl {
     func release(_ id: String) { calls.append("release \(id)") }
     func release(container: String, from network: String) { calls.append("release \(container) \(network)") }
 
+    func taskContainers() -> Set<String> { [] }
     func attachedNetworks(of container: String) -> Set<String> { [] }
     func checkStart(of container: String) throws -> String? {
         if container == "twin" { throw APIError(400, "Address already in use") }

@@ -32,6 +32,8 @@ package final class FakeSwarms: Sendable {
         package var late: [String: Int] = [:]
         /// The number of requests for `docker info`, by machine.
         package var infoRequests: [String: Int] = [:]
+        /// The number of those requests that the engine does not answer in time, by machine.
+        package var unansweredInfos: [String: Int] = [:]
         package var checkpoints: [String: Snapshot] = [:]
     }
     package struct Snapshot {
@@ -117,8 +119,11 @@ package struct FakeSwarmControl: SwarmClient {
     package func follow(_ changed: @escaping @Sendable () -> Void) async throws { try await Task.sleep(for: .seconds(3600)) }
 
     package func info() async throws -> SwarmInfo {
-        swarms.state.withLock { state in
+        try swarms.state.withLock { state in
             state.infoRequests[name, default: 0] += 1
+            guard state.infoRequests[name, default: 0] > state.unansweredInfos[name, default: 0] else {
+                throw APIError(503, "the Docker Engine on this node does not respond")
+            }
             if state.failed.contains(name) { return SwarmInfo(localNodeState: "error") }
             guard let member = state.members[name] else { return SwarmInfo(localNodeState: "inactive") }
             let node = state.clusters[member.cluster]?.nodes.first { $0.id == member.nodeID }

@@ -128,7 +128,7 @@ struct SwarmFormation: Sendable {
         let deadline = SuspendingClock.now + min(timeout, .seconds(60))
         var pauses = Pauses(limit: pause)
         while true {
-            let info = try await control.info()
+            let info = try await info(control, name)
             let isWaiting =
                 info.localNodeState == "pending"
                 || (info.localNodeState == "active" && info.cluster == nil && info.controlAvailable)
@@ -137,6 +137,27 @@ struct SwarmFormation: Sendable {
             try await pauses.wait()
         }
     }
+
+    /// Asks a machine for its swarm state. The engine starts programs for it, which takes a minute on an emulated machine of a
+    /// busy host.
+    private func info(_ control: any SwarmClient, _ name: String) async throws -> SwarmInfo {
+        var attempts = 0
+        while true {
+            do {
+                return try await control.info()
+            } catch  where error is EngineUnreachable || (error as? APIError)?.status == 503 {
+                attempts += 1
+                guard attempts < Self.infoAttempts else {
+                    throw LabError(
+                        "\(name) does not report its swarm state: \(error). "
+                            + "See its log: docker-machine ssh \(name) tail /var/log/docker.log")
+                }
+                lab.events(.machine(name, "asking again: \(error)"))
+            }
+        }
+    }
+
+    private static let infoAttempts = 3
 
     /// Returns an available manager. Without one, starts a new swarm on the first manager of the lab.
     private func findOrStartManager(_ members: inout [Member], _ changes: inout [String]) async throws -> Member {

@@ -169,6 +169,22 @@ import Testing
         #expect(fixture.fleet.swarms.calls.filter { $0 == "leave w1" }.count == 2)
     }
 
+    @Test func `up asks a slow engine again`() async throws {
+        let fixture = LabFixture()
+        defer { fixture.end() }
+        fixture.fleet.swarms.state.withLock { $0.unansweredInfos["w1"] = 2 }
+        _ = try await fixture.up(three)
+        #expect(try await fixture.nodes(from: "m1").map(\.hostname) == ["m1", "w1", "w2"])
+    }
+
+    @Test func `up names a machine whose engine does not respond`() async throws {
+        let fixture = LabFixture()
+        defer { fixture.end() }
+        fixture.fleet.swarms.state.withLock { $0.unansweredInfos["w1"] = .max }
+        let error = await #expect(throws: LabError.self) { _ = try await fixture.up(three) }
+        #expect("\(try #require(error))".contains("w1 does not report its swarm state"))
+    }
+
     @Test func `up names a machine that cannot join`() async throws {
         let fixture = LabFixture()
         defer { fixture.end() }

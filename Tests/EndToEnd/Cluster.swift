@@ -94,7 +94,7 @@ func eventually(
     _ isSo: () async throws -> Bool
 ) async throws {
     let clock = ContinuousClock()
-    let end = clock.now + limit
+    let start = clock.now
     while true {
         var reason = ""
         do {
@@ -102,9 +102,10 @@ func eventually(
         } catch let error as CommandError {
             reason = ": \(error)"
         }
-        let isInTime = clock.now < end
+        let isInTime = clock.now - start < limit
         try #require(isInTime, "\(what): not within \(limit)\(reason)", sourceLocation: location)
-        try await Task.sleep(for: .milliseconds(100))
+        // The pauses grow, because each attempt takes processor time from the nodes.
+        try await Task.sleep(for: min(.milliseconds(100) + (clock.now - start) / 5, .seconds(1)))
     }
 }
 

@@ -14,7 +14,7 @@ try() {
     (($(cat /proc/sys/fs/inotify/max_user_instances) >= 1024 && $(cat /proc/sys/net/bridge/bridge-nf-call-iptables) == 0))
     run 'machine kill n2'
     # libvirt misses the container's group if systemd was the first to remove it.
-    OUTPUT=$(virsh -c lxc:///system destroy n1@alice 2>&1) || tee /dev/stderr <<<"$OUTPUT" | grep -q 'fs/cgroup/.*No such file'
+    OUTPUT=$(virsh -c lxc:///system destroy n1@alice 2>&1) || tee /dev/stderr <<<"$OUTPUT" | grep -qE 'fs/cgroup/.*No such (file|device)'
     eventually 30 eval '! pgrep -a "dockerd|httpd"'
     run 'lab down own'
     nothing_is_left

@@ -3,9 +3,15 @@
 # Debug builds, for tests.
 CONFIGURATION ?= debug
 SCRATCH ?= .build
-# Without the index for editors, which they build themselves, and without debug information about C++ libraries. lld links twice as fast
-# as the default linker.
-SWIFT_FLAGS = --configuration $(CONFIGURATION) --scratch-path $(SCRATCH) --disable-index-store -Xcxx -g0 -Xswiftc -use-ld=lld
+# DEBUG_INFO=dwarf builds for a debugger.
+DEBUG_INFO ?= none
+# The files of a module are compiled in batches, and each batch loads all imports. Other modules use the other half of the processors.
+BATCHES := $(shell echo $$((($$(nproc) + 1) / 2)))
+# lld links twice as fast as the default linker. Without exported symbols it drops unused code. Packed relocations need glibc 2.36.
+LINK_FLAGS = -Xswiftc -use-ld=lld -Xlinker --no-export-dynamic -Xlinker -z -Xlinker pack-relative-relocs
+# Without the index for editors, which they build themselves.
+SWIFT_FLAGS = --configuration $(CONFIGURATION) --scratch-path $(SCRATCH) --disable-index-store -debug-info-format $(DEBUG_INFO) \
+	-Xswiftc -driver-batch-count -Xswiftc $(BATCHES) $(LINK_FLAGS)
 # Optimized builds, for use.
 RELEASE ?= $(or $(SWARMD_SCRATCH),.build-release)
 PROGRAMS = swarmd swarm machine lab
@@ -39,9 +45,8 @@ libvirt: setup
 	@scripts/with-libvirt --ask $$PPID
 
 # The programs are linked statically, because machines and users have no Swift libraries, and optimized for size, which saves memory in
-# every machine. Without exported symbols the linker drops unused code. Packed relocations need glibc 2.36.
-RELEASE_FLAGS = -Xswiftc -Osize -Xcc -Os -Xswiftc -use-ld=lld -Xswiftc -L$(abspath $(RELEASE))/archives -Xlinker -s \
-	-Xlinker --no-export-dynamic -Xlinker --icf=safe -Xlinker -z -Xlinker pack-relative-relocs
+# every machine.
+RELEASE_FLAGS = -Xswiftc -Osize -Xcc -Os -Xswiftc -L$(abspath $(RELEASE))/archives -Xlinker -s -Xlinker --icf=safe $(LINK_FLAGS)
 BUILD_RELEASE = swift build --configuration release --static-swift-stdlib --scratch-path $(RELEASE) $(RELEASE_FLAGS)
 
 build: setup page ## build the programs in bin/
@@ -114,7 +119,7 @@ test-build: sudo test-compile page
 	@$(call LINK_PROGRAMS,$(SCRATCH)/$(CONFIGURATION))
 	@mkdir -p $(TESTED)
 	@cd $(SCRATCH)/$(CONFIGURATION) && for program in swarmd swarm; do \
-		test $(TESTED)/$$program -nt $$program || strip -o $(TESTED)/$$program $$program || exit 1; done
+		test $(TESTED)/$$program -nt $$program || strip --remove-section=.swift_ast -o $(TESTED)/$$program $$program || exit 1; done
 	@install -D -C $(TESTED)/swarm images/containers/swarm/root/bin/swarm
 	bin/machine image build
 

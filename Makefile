@@ -23,7 +23,7 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 # Test environments need root. Everything is built as the user.
 AS_ROOT = scripts/as-root
 
-.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-course test-network test-servers test-servers-long test-survival test-survival-long test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-servers bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
+.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-all test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-course test-network test-servers test-servers-long test-survival test-survival-long test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-servers bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
@@ -88,19 +88,41 @@ install: ## install the built programs and labs: PREFIX=/usr/local, DESTDIR=
 	scripts/build/install-files "$(DESTDIR)$(PREFIX)"
 	test -e "$(DESTDIR)$(PREFIX)/bin/docker-machine" || ln -s machine "$(DESTDIR)$(PREFIX)/bin/docker-machine"
 
-# The stages of `make test`, one after the other. In a stage, tiers joined by + run in turn, and such chains, joined by commas, at the
-# same time: most tiers mostly wait.
+# The stages of `make test` and `make test-all`, one after the other. In a stage, tiers joined by + run in turn, and such chains, joined
+# by commas, at the same time: three of them keep two processors busy.
 STAGE_COMPILE = lint-sources,test-compile
 STAGE_BUILD = test-build+test-packages,lint-generated+test-unit
-CHAIN_MACHINES = test-node-faults+test-lab+test-bed+test-network+test-differences+test-computer-disk
-CHAIN_SWARMS = test-node-services+test-node-swarm+test-hosts+test-servers
-CHAIN_USERS = test-component+test-lab-faults+test-package+test-page+test-pytest+test-survival
+CHAIN_MACHINES = test-node-faults+test-lab+test-bed+test-differences+test-computer-disk
+CHAIN_SWARMS = test-node-services+test-node-swarm+test-hosts+test-servers+test-network+test-survival
+CHAIN_USERS = test-component+test-lab-faults+test-package+test-page+test-pytest
 STAGE_CLUSTERS = $(CHAIN_MACHINES),$(CHAIN_SWARMS),$(CHAIN_USERS)
 # An emulated computer needs both processors.
 STAGE_COMPUTER = test-computer
 
-test: sudo setup-tests ## run lint and the test tiers of CI
+test: export SHORT = 1
+test-all: export SHORT =
+test: ## run lint, the unit and component tests, and a choice of each tier with machines, as CI does
+test-all: ## the same, with all tests of these tiers
+test test-all: sudo setup-tests
 	@scripts/test/tiers $(STAGE_COMPILE) $(STAGE_BUILD) $(STAGE_CLUSTERS) $(STAGE_COMPUTER)
+
+# With SHORT=1, the tiers with machines run only these tests. CI has no time for more: a test that is added here replaces another.
+SHORT_NODE_FAULTS = killed.leader survives.a.power.failure
+SHORT_NODE_SERVICES = created,.scaled files.in.their.containers tasks.of.a.dead.node published.port.balances during.a.service.update \
+	containers.can.join.networks
+SHORT_NODE_SWARM = NodesInitTests NodesHabitTests NodesRobustnessTests requires.a.valid.token many.engines
+SHORT_BED = flags.create.a.machine also.after.a.restart files.of.a.machine,.but engine.over.TLS
+SHORT_LABS = tutorial-3-nodes swarm-mode
+SHORT_PAGE = test_page.py
+SHORT_PYTEST = test_web.py
+SHORT_SURVIVAL = broken_release_that_looks_successful
+SHORT_NETWORK = public_name_gives or firewall_is_named
+SHORT_SERVERS = reads_and_writes
+SHORT_HOSTS = goes_to_a_host or students_go_on
+
+# With SHORT=1, the arguments that choose tests: of Swift by a module and patterns, of pytest by an expression.
+CHOOSE_SWIFT = $(if $(SHORT),$(patsubst %,--filter '^$(1)\..*%',$(2)))
+CHOOSE_PYTHON = $(if $(SHORT),-k '$(1)')
 
 # Tests install debug builds in machines and images, so that CI compiles all packages only once.
 TESTED = $(abspath $(SCRATCH))/for-machines
@@ -109,7 +131,7 @@ TEST_BUNDLE = $(abspath scripts/test/bundle) $(abspath $(SCRATCH)/$(CONFIGURATIO
 RUN_TESTS = $(TEST_BUNDLE) --no-parallel
 
 # SwiftPM plans the whole build again when a variable changes, such as FILTER.
-WITHOUT_MAKE = env $(addprefix --unset=,MAKEFLAGS MAKELEVEL MAKEOVERRIDES MFLAGS FILTER TEST_RECORD)
+WITHOUT_MAKE = env $(addprefix --unset=,MAKEFLAGS MAKELEVEL MAKEOVERRIDES MFLAGS FILTER SHORT TEST_RECORD)
 
 # scripts/test/tiers sets COMPILED when this was done: even without changes, it takes a minute while other tiers wait for it.
 test-compile: setup-tests
@@ -143,7 +165,7 @@ test-bed: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-bed: test-build ## test libvirt and machine with light and virtual machines
 	$(AS_ROOT) setsid --wait scripts/test/check-testbed
 	$(AS_ROOT) scripts/testbed $(RUN_TESTS) --filter 'LibvirtTests\.Bed'
-	$(AS_ROOT) scripts/in-testbed $(RUN_TESTS) --filter 'MachineCoreTests\.Bed' --skip $(LONG)
+	$(AS_ROOT) scripts/in-testbed $(RUN_TESTS) $(or $(call CHOOSE_SWIFT,MachineCoreTests,$(SHORT_BED)),--filter 'MachineCoreTests\.Bed' --skip $(LONG))
 
 test-vm: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-vm: test-build ## test forks, templates, checkpoints and swarmd on virtual machines
@@ -152,9 +174,11 @@ test-vm: test-build ## test forks, templates, checkpoints and swarmd on virtual 
 # The orchestrators under test. ORCHESTRATORS=engine verifies the tests themselves against Docker's Swarm mode.
 ORCHESTRATORS ?= swarmd
 NODE_TESTS = --filter 'EndToEndTests\.Nodes'
+SHORT_NODE = $(SHORT_NODE_FAULTS) $(SHORT_NODE_SERVICES) $(SHORT_NODE_SWARM)
 
 test-node: test-build ## test swarms of light machines
-	SWARMLAB_SWARMD=$(TESTED)/swarmd SWARM=$(TESTED)/swarm ORCHESTRATORS="$(ORCHESTRATORS)" $(AS_ROOT) scripts/nodes-bed $(RUN_TESTS) $(NODE_TESTS)
+	SWARMLAB_SWARMD=$(TESTED)/swarmd SWARM=$(TESTED)/swarm ORCHESTRATORS="$(ORCHESTRATORS)" $(AS_ROOT) scripts/nodes-bed $(RUN_TESTS) \
+		$(or $(call CHOOSE_SWIFT,EndToEndTests,$(SHORT_NODE)),$(NODE_TESTS))
 
 # The parts spend most of their time waiting, so they can run at the same time.
 SERVICE_TESTS = 'EndToEndTests\.Nodes(Attachable|Mesh|Network|Service|Update)'
@@ -162,11 +186,14 @@ FAULT_TESTS = 'EndToEndTests\.Nodes(Backup|Clock|Fault|Move)'
 test-node-services: NODE_TESTS = --filter $(SERVICE_TESTS)
 test-node-faults: NODE_TESTS = --filter $(FAULT_TESTS)
 test-node-swarm: NODE_TESTS += --skip $(SERVICE_TESTS) --skip $(FAULT_TESTS)
+test-node-services: SHORT_NODE = $(SHORT_NODE_SERVICES)
+test-node-faults: SHORT_NODE = $(SHORT_NODE_FAULTS)
+test-node-swarm: SHORT_NODE = $(SHORT_NODE_SWARM)
 test-node-services test-node-faults test-node-swarm: test-node
 
 test-page test-course: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-page: test-build ## test the page of labs in Chromium
-	$(AS_ROOT) scripts/test/page
+	$(AS_ROOT) scripts/test/page $(call CHOOSE_PYTHON,$(SHORT_PAGE))
 
 LESSONS ?=
 
@@ -175,29 +202,29 @@ test-course: test-build ## follow all lessons on the page, as a student and as a
 
 test-hosts: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-hosts: test-build ## test labs and a class on two other computers
-	$(AS_ROOT) scripts/test/remote-hosts
+	$(AS_ROOT) scripts/test/remote-hosts $(call CHOOSE_PYTHON,$(SHORT_HOSTS))
 
 test-network: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-network: test-build ## test where images come from, firewalls and taken ports
-	$(AS_ROOT) scripts/test/network
+	$(AS_ROOT) scripts/test/network $(call CHOOSE_PYTHON,$(SHORT_NETWORK))
 
 test-servers test-servers-long: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-servers: test-build ## test versions of Docker, provisioning, shared folders and networks
-	$(AS_ROOT) scripts/test/servers
+	$(AS_ROOT) scripts/test/servers $(call CHOOSE_PYTHON,$(SHORT_SERVERS))
 
 test-servers-long: test-build ## test two dozen of Debian's packages, and disks and folders of virtual machines
 	$(AS_ROOT) scripts/test/servers --long
 
 test-survival test-survival-long: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-survival: test-build ## test a few trials of lab try --survive
-	$(AS_ROOT) scripts/test/survival
+	$(AS_ROOT) scripts/test/survival $(call CHOOSE_PYTHON,$(SHORT_SURVIVAL))
 
 test-survival-long: test-build ## test all trials on stacks with planted flaws, and the labs of their findings
 	$(AS_ROOT) scripts/test/survival --long
 
 test-pytest: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-pytest: test-build ## test own images and stacks, and the example of pytest-swarmlab
-	$(AS_ROOT) scripts/test/pytest
+	$(AS_ROOT) scripts/test/pytest $(call CHOOSE_PYTHON,$(SHORT_PYTEST))
 
 # make test-package SUITES='bookworm trixie' chooses Debian's releases.
 SUITES ?= bookworm
@@ -208,7 +235,7 @@ test-packages: test-build
 	$(if $(PACKAGED),,scripts/package $(PACKAGES))
 
 test-package: test-packages ## install the packages in a new system, and run labs there as an ordinary user
-	$(AS_ROOT) scripts/test/package $(PACKAGES) $(SUITES)
+	$(AS_ROOT) scripts/test/package $(if $(SHORT),--short) $(PACKAGES) $(SUITES)
 
 # scripts/test/tiers sets INSTALLED when this was done beside other tiers.
 test-computer-disk: test-packages
@@ -264,11 +291,12 @@ test-clients: test-build ## run Compose, Traefik, Prometheus, Ansible and the ne
 # These labs need checkpoints, or modules that not every host's kernel has.
 VM_LABS = rewind encrypted-network routing-mesh hardware-faults shared-storage
 
-# These lessons do not fit into the time of `make test`. `make labs` runs them.
+# These lessons do not fit into the time of `make test-all`. `make labs` runs them.
 LONG_LABS = broken data jobs-and-images networking placement stacks troubleshooting
 
 # The lab `faults` has a target of its own, because it mostly waits, and other tests can run meanwhile.
-LABS ?= $(filter-out $(VM_LABS) $(LONG_LABS) faults,$(patsubst labs/%.yaml,%,$(wildcard labs/*.yaml)))
+LIGHT_LABS = $(filter-out $(VM_LABS) $(LONG_LABS) faults,$(patsubst labs/%.yaml,%,$(wildcard labs/*.yaml)))
+LABS ?= $(if $(SHORT),$(SHORT_LABS),$(LIGHT_LABS))
 
 test-lab test-lab-faults: export SWARMLAB_SWARMD = $(TESTED)/swarmd
 test-lab: test-build ## run the labs on light machines: LABS=swarm-mode chooses some

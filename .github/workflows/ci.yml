@@ -1,15 +1,17 @@
-# Runs the same command as every other CI: .ci/run.
+# Runs the same command as every other CI: .ci/run. At night, it runs the longer tests, too.
 name: CI
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
 
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: ${{ github.event_name == 'schedule' && 180 || 90 }}
     container:
       image: swift:6.2-bookworm
       # The tests create network namespaces, libvirt domains and cgroups. Light machines cannot keep their files on the container's
@@ -20,4 +22,7 @@ jobs:
       - uses: actions/checkout@v4
       # The checkout's folder belongs to another user than the container's, and git refuses it.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - if: github.event_name != 'schedule'
+        run: .ci/run
+      - if: github.event_name == 'schedule'
+        run: make test-all

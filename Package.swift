@@ -1,11 +1,11 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 import PackageDescription
 
-/// Settings of every target: Swift 6 language mode, warnings are errors.
+/// Settings of every target. Warnings are errors only in debug builds, so that a newer compiler does not stop a user's `make lab`.
 let settings: [SwiftSetting] = [
     .swiftLanguageMode(.v6),
     .enableUpcomingFeature("ExistentialAny"),
-    .treatAllWarnings(as: .error),
+    .treatAllWarnings(as: .error, .when(configuration: .debug)),
 ]
 
 /// The shell programs of a target. They become constants of its `PackageResources`, so that each program remains one file.
@@ -53,7 +53,8 @@ let package = Package(
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/apple/swift-async-algorithms", from: "1.1.4"),
-        .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
+        // TrustRoots.swift uses an SPI, which any version may change.
+        .package(url: "https://github.com/apple/swift-certificates", exact: "1.21.1"),
         .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-asn1", from: "1.7.4"),
@@ -92,7 +93,9 @@ let package = Package(
         .target(name: "Migration", path: "Sources/Machine/Migration", swiftSettings: settings + [.unsafeFlags(["-O"])]),
         .target(name: "Libvirt", dependencies: ["CLibvirt"], path: "Sources/Machine/Libvirt", swiftSettings: settings),
         // libvirt's functions. The library is loaded when the first one is called.
-        .target(name: "CLibvirt", path: "Sources/Machine/CLibvirt", cSettings: [.treatAllWarnings(as: .error)]),
+        .target(
+            name: "CLibvirt", path: "Sources/Machine/CLibvirt",
+            cSettings: [.treatAllWarnings(as: .error, .when(configuration: .debug))]),
 
         // MARK: lab — clusters and scenarios from YAML
 
@@ -297,14 +300,15 @@ let package = Package(
         .testTarget(
             name: "MachineCommandsTests",
             dependencies: [
-                "SeededRandom", "MachineCommands", "Processes", "SwarmlabVersion", "GoFlags", "GoTemplate", "MachineCore",
+                "Checkout", "SeededRandom", "MachineCommands", "Processes", "SwarmlabVersion", "GoFlags", "GoTemplate",
+                "MachineCore",
             ],
             path: "Tests/Machine/Commands",
             exclude: ["Golden"], swiftSettings: settings),
         .testTarget(
             name: "MachineCoreTests",
             dependencies: [
-                "TestRequirements", "MachineCore", "Migration", "Processes", "SeededRandom", "IPAddresses", "Libvirt",
+                "Checkout", "TestRequirements", "MachineCore", "Migration", "Processes", "SeededRandom", "IPAddresses", "Libvirt",
                 .product(name: "Crypto", package: "swift-crypto"), .product(name: "NIOCore", package: "swift-nio"),
             ],
             path: "Tests/Machine/Core", exclude: ["Recorded"],
@@ -322,11 +326,13 @@ let package = Package(
             path: "Tests/Lab/Page", swiftSettings: settings),
         .testTarget(
             name: "LabClassesTests",
-            dependencies: ["LabCoreTests", "LabFakes", "LabClasses", "LabCore", "LabHosts", "LabFile", "Processes"],
+            dependencies: ["Checkout", "LabCoreTests", "LabFakes", "LabClasses", "LabCore", "LabHosts", "LabFile", "Processes"],
             path: "Tests/Lab/Classes", exclude: ["Recorded"], swiftSettings: settings),
         .testTarget(
             name: "LabCoreTests",
-            dependencies: ["LabFakes", "SeededRandom", "LabCore", "LabFile", "MachineCore", "DockerAPI", "Processes"],
+            dependencies: [
+                "Checkout", "LabFakes", "SeededRandom", "LabCore", "LabFile", "MachineCore", "DockerAPI", "Processes",
+            ],
             path: "Tests/Lab/Core", exclude: ["Recorded"], swiftSettings: settings),
         .testTarget(
             name: "LabHostsTests", dependencies: ["LabFakes", "LabHosts", "LabFile"], path: "Tests/Lab/Hosts",
@@ -339,18 +345,21 @@ let package = Package(
             name: "LabComposeTests", dependencies: ["LabFakes", "LabCompose", "LabFile"], path: "Tests/Lab/Compose",
             swiftSettings: settings),
         .testTarget(
-            name: "LabFileTests", dependencies: ["LabFakes", "SeededRandom", "LabFile", "MachineCore"], path: "Tests/Lab/File",
+            name: "LabFileTests", dependencies: ["Checkout", "LabFakes", "SeededRandom", "LabFile", "MachineCore"],
+            path: "Tests/Lab/File",
             exclude: ["Recorded"], swiftSettings: settings),
 
         .testTarget(
             name: "SwarmGatewayTests",
-            dependencies: ["SeededRandom", "SwarmGateway", "SwarmModel", "DockerAPI", "DockerAPIServer", "IPAddresses"],
+            dependencies: [
+                "Checkout", "SeededRandom", "SwarmGateway", "SwarmModel", "DockerAPI", "DockerAPIServer", "IPAddresses",
+            ],
             path: "Tests/Swarmd/Gateway",
             swiftSettings: settings),
         .testTarget(
             name: "SwarmManagerTests",
             dependencies: [
-                "SeededRandom", "SwarmManager", "SwarmAgent", "SwarmNodeRuntime", "SwarmRPC", "SwarmStore", "Netlink",
+                "Checkout", "SeededRandom", "SwarmManager", "SwarmAgent", "SwarmNodeRuntime", "SwarmRPC", "SwarmStore", "Netlink",
                 "DockerAPI", "IPAddresses", "Orchestration", "Processes", "SwarmGateway", "SwarmModel", "SwarmSecurity",
                 "SwarmSupport",
             ]
@@ -405,7 +414,7 @@ let package = Package(
             name: "ClassicSchedulingTests", dependencies: ["ClassicScheduling"], path: "Tests/Classic/Scheduling",
             swiftSettings: settings),
         .testTarget(
-            name: "ClassicDiscoveryTests", dependencies: ["ClassicDiscovery", "IPAddresses"] + nio,
+            name: "ClassicDiscoveryTests", dependencies: ["Checkout", "ClassicDiscovery", "IPAddresses"] + nio,
             path: "Tests/Classic/Discovery",
             exclude: ["Recorded"], swiftSettings: settings),
 
@@ -418,7 +427,8 @@ let package = Package(
         .testTarget(
             name: "IPAddressesTests", dependencies: ["IPAddresses"], path: "Tests/Shared/IPAddresses", swiftSettings: settings),
         .testTarget(
-            name: "DockerAPITests", dependencies: ["DockerAPI"], path: "Tests/Shared/DockerAPI", exclude: ["Recorded"],
+            name: "DockerAPITests", dependencies: ["Checkout", "DockerAPI"], path: "Tests/Shared/DockerAPI",
+            exclude: ["Recorded"],
             swiftSettings: settings),
         .testTarget(
             name: "GoTemplateTests", dependencies: ["SeededRandom", "GoTemplate", "IPAddresses"], path: "Tests/Shared/GoTemplate",
@@ -426,10 +436,11 @@ let package = Package(
 
         // Swarms of network namespaces, each with a real engine, driven by the docker CLI.
         .testTarget(
-            name: "EndToEndTests", dependencies: ["TestRequirements", "SeededRandom", "Processes", "IPAddresses"],
+            name: "EndToEndTests", dependencies: ["Checkout", "TestRequirements", "SeededRandom", "Processes", "IPAddresses"],
             path: "Tests/EndToEnd",
             swiftSettings: settings),
 
+        .target(name: "Checkout", path: "Tests/Support/Checkout", swiftSettings: settings),
         .target(name: "SeededRandom", path: "Tests/Support/SeededRandom", swiftSettings: settings),
         .target(name: "TestRequirements", path: "Tests/Support/TestRequirements", swiftSettings: settings),
         // Machines and swarms in memory.
@@ -450,3 +461,8 @@ let package = Package(
             path: "Benchmarks/SimulatedNodes", swiftSettings: settings),
     ]
 )
+
+// `make build` compiles the four programs side by side, which SwiftPM does only for a whole package.
+if Context.environment["SWARMLAB_PROGRAMS_ONLY"] != nil {
+    package.targets.removeAll { $0.path?.hasPrefix("Sources/") != true }
+}

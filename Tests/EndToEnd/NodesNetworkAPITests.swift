@@ -177,7 +177,11 @@ struct NodesNetworkAPITests {
             try await node.sh("docker network inspect -f '{{index .Options \"encrypted\"}}.' demo_back") == ".")
         let hasWireGuard = try await node.sh(
             "ip link add name probe type wireguard 2>/dev/null && ip link del probe && echo yes || echo no")
-        guard hasWireGuard == "no" else { return }
+        guard hasWireGuard == "no" else {
+            return try await eventually("the task in the encrypted network runs") {
+                try await node.sh("docker service ps --format '{{.CurrentState}}' demo_idle").hasPrefix("Running ")
+            }
+        }
 
         try await node.sh("docker network create -d overlay open")
         let create = "docker service create -d --quiet --no-resolve-image --restart-condition none"

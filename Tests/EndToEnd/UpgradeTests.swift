@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import Processes
 import TestRequirements
@@ -54,9 +55,8 @@ struct UpgradeTests {
 
     /// True if the former release does not support the version of new swarms.
     private var raisesVersion: Bool {
-        let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..")
-        let versions = [root, root.appending(path: ".build-previous")].map { folder in
-            let file = folder.appending(path: "Sources/Swarmd/Model/SwarmVersion.swift")
+        let versions = [".", ".build-previous"].map { folder in
+            let file = Checkout.file("\(folder)/Sources/Swarmd/Model/SwarmVersion.swift")
             return (try? String(contentsOf: file, encoding: .utf8))?.firstMatch(of: /ofThisRelease = (.*)/)?.1
         }
         return versions[0] != versions[1]

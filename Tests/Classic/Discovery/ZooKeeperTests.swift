@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import IPAddresses
 import NIOCore
@@ -30,7 +31,7 @@ private struct RecordedServer {
         let exchanges: Mutex<[(request: [UInt8], response: [UInt8])]>
 
         init(_ file: String) throws {
-            let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Recorded")
+            let folder = Checkout.file("Tests/Classic/Discovery/Recorded")
             let lines = try String(contentsOf: folder.appending(path: file), encoding: .utf8).split(separator: "\n")
             exchanges = Mutex(
                 lines.filter { !$0.hasPrefix("#") }.map { line in

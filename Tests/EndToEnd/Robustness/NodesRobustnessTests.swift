@@ -6,14 +6,8 @@ import Testing
 /// Random clients and random faults. The environment sets `SWARMLAB_MINUTES`, and `SWARMLAB_SEED` to repeat a run's choices.
 @Suite(.needsHosts, .serialized)
 struct NodesRobustnessTests {
-    private let minutes: Double
-    private let seed: UInt64
-
-    init() {
-        let environment = ProcessInfo.processInfo.environment
-        minutes = environment["SWARMLAB_MINUTES"].flatMap(Double.init) ?? 1
-        seed = environment["SWARMLAB_SEED"].flatMap(UInt64.init) ?? .random(in: 1...999_999)
-    }
+    private let minutes: Double = ProcessInfo.processInfo.environment["SWARMLAB_MINUTES"].flatMap(Double.init) ?? 1
+    private let seed: UInt64 = Seeds.first
 
     private var hint: String { "seed \(seed); repeat with: make robustness MINUTES=\(minutes) SEED=\(seed)" }
 

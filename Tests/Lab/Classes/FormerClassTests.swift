@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import Testing
 
@@ -7,7 +8,7 @@ import Testing
 @Suite struct FormerClassTests {
     @Test func `a class of a former release goes on as it was`() throws {
         func recorded<Value: Decodable>(_ name: String) throws -> Value {
-            let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Recorded/483fc378.\(name).json")
+            let file = Checkout.file("Tests/Lab/Classes/Recorded/483fc378.\(name).json")
             return try JSONDecoder().decode(Value.self, from: Data(contentsOf: file))
         }
         let (plan, roster): (ClassPlan, ClassRoster) = (try recorded("class"), try recorded("roster"))

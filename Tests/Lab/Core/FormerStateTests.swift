@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import LabFakes
 import Testing
@@ -11,7 +12,7 @@ import Testing
         defer { try? FileManager.default.removeItem(at: root) }
         let store = LabStore(root: root)
         try FileManager.default.createDirectory(at: store.folder, withIntermediateDirectories: true)
-        let recorded = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Recorded/\(release).lab.json")
+        let recorded = Checkout.file("Tests/Lab/Core/Recorded/\(release).lab.json")
         try FileManager.default.copyItem(at: recorded, to: store.folder.appending(path: "former.json"))
         let state = try #require(try store.load("former"))
         #expect(state.machines == ["manager-1", "worker-1"] && state.orchestrator == .swarmd && state.isComplete)

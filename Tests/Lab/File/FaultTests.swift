@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import LabFakes
 import Testing
@@ -123,8 +124,7 @@ struct FaultTests {
     // MARK: The stored form
 
     @Test func `faults of a former release are read, and written as they were`() throws {
-        let stored = try Data(
-            contentsOf: URL(filePath: #filePath).appending(path: "../Recorded/483fc378.faults.json").standardized)
+        let stored = try Data(contentsOf: Checkout.file("Tests/Lab/File/Recorded/483fc378.faults.json"))
         let faults = try JSONDecoder().decode([ActiveFault].self, from: stored)
         #expect(
             faults.map(\.fault.description) == [

@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import Testing
 
@@ -5,8 +6,7 @@ import Testing
 
 /// The labs in `labs/` and their JSON schema.
 @Suite struct LabFilesTests {
-    static let folder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-        .deletingLastPathComponent().deletingLastPathComponent().appending(path: "labs")
+    static let folder = Checkout.file("labs")
 
     static var labs: [String] {
         ((try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []).filter { $0.hasSuffix(".yaml") }.sorted()

@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import GoFlags
 import Testing
@@ -34,8 +35,7 @@ struct NotACommand: Error {
 
 /// Compares a text with `Golden/NAME.txt`. With `UPDATE_GOLDEN=1` in the environment, writes the file instead.
 func expectGolden(_ text: String, _ name: String, sourceLocation: SourceLocation = #_sourceLocation) throws {
-    let file = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-        .appendingPathComponent("Golden").appendingPathComponent("\(name).txt")
+    let file = Checkout.file("Tests/Machine/Commands/Golden/\(name).txt")
     if ProcessInfo.processInfo.environment["UPDATE_GOLDEN"] == "1" {
         try Data(text.utf8).write(to: file)
         return

@@ -12,6 +12,15 @@ struct BedCheckpointTests {
 
     init() throws { store = try StoreFixture() }
 
+    @Test(.timeLimit(.minutes(10)))
+    func `a fork returns to its checkpoints`() async throws {
+        let template = try await store.ensureTemplate()
+        #expect(try await store.create("k1").contains("Forking template \(template.digest)"))
+        try await expectRewindRestoresFilesAndMemory()
+        #expect(try await store.machine("rm", "-y", "k1").succeeded)
+        try await store.expectNothingLeft()
+    }
+
     @Test(.timeLimit(.minutes(15)))
     func `a machine can be rewound from any state`() async throws {
         _ = try await store.ensureTemplate()

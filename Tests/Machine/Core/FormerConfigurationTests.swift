@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import Testing
 
@@ -8,7 +9,7 @@ import Testing
     private static let releases = ["d5fae4e", "03b500b", "483fc378"]
 
     private func file(_ release: String) -> URL {
-        URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Recorded/\(release).config.json")
+        Checkout.file("Tests/Machine/Core/Recorded/\(release).config.json")
     }
 
     @Test(arguments: releases) func `a machine of a former release keeps its swarmd`(_ release: String) throws {

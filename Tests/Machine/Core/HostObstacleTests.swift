@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import Libvirt
 import Testing
@@ -51,7 +52,7 @@ import Testing
                 commandLine: "quiet"),
             disk: "/var/lib/libvirt/images/n1.qcow2", mac: "52:54:00:00:00:02", store: "/s")
         let text = domain.text.replacing(/<tb-cache unit='MiB'>\d+/, with: "<tb-cache unit='MiB'>16") + "\n"
-        let file = URL(filePath: #filePath).appending(path: "../../../Computers/support/arm64.xml").standardized
+        let file = Checkout.file("Tests/Computers/support/arm64.xml")
         if ProcessInfo.processInfo.environment["UPDATE_GOLDEN"] == "1" { try Data(text.utf8).write(to: file) }
         #expect(try String(contentsOf: file, encoding: .utf8) == text, "UPDATE_GOLDEN=1 writes the file anew")
     }

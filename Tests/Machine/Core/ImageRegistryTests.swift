@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import Processes
 import Testing
@@ -50,7 +51,7 @@ import Testing
         try await registry.ensureRunning()
         #expect(await !registry.isOurs(port: 5000))
         var former = try HostConfiguration(
-            contentsOf: URL(filePath: #filePath).appending(path: "../Recorded/483fc378.config.json").standardized)
+            contentsOf: Checkout.file("Tests/Machine/Core/Recorded/483fc378.config.json"))
         former.driver.hostOnlyCIDR = "127.0.5.2/24"
         try MachineStore.makeFolder(store.folder(of: former.name))
         try store.save(former)
@@ -90,7 +91,7 @@ import Testing
             try add("library/app", to: images.storage, layers: " ")
         )
         var machine = try HostConfiguration(
-            contentsOf: URL(filePath: #filePath).appending(path: "../Recorded/483fc378.config.json").standardized)
+            contentsOf: Checkout.file("Tests/Machine/Core/Recorded/483fc378.config.json"))
         machine.driver.ipAddress = "192.168.99.100"
         try MachineStore.makeFolder(store.folder(of: machine.name))
         try store.save(machine)

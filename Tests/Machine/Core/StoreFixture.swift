@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import Processes
 import Testing
@@ -11,8 +12,7 @@ struct StoreFixture: Sendable {
     /// Memory of the machines in these tests. With one size, they share one template.
     static let memoryMiB = 512
     static let pool = "/var/lib/libvirt/images/swarmlab"
-    private static let programs = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appending(path: "../../../bin")
-        .standardizedFileURL
+    private static let programs = Checkout.file("bin")
 
     let folder: TemporaryFolder
     /// Creates containers instead of virtual machines. `virsh` uses their driver, too.

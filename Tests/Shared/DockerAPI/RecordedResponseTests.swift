@@ -1,3 +1,4 @@
+import Checkout
 import DockerAPI
 import Foundation
 import Testing
@@ -50,7 +51,7 @@ import Testing
     }
 
     private func recorded(_ name: String) throws -> Data {
-        try Data(contentsOf: URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Recorded/\(name).json"))
+        try Data(contentsOf: Checkout.file("Tests/Shared/DockerAPI/Recorded/\(name).json"))
     }
 
     private func object(_ data: Data) throws -> Any { try JSONSerialization.jsonObject(with: data) }

@@ -2,6 +2,9 @@ import Foundation
 
 /// The seeds of a simulation.
 public struct Seeds {
+    /// The first seed of every random test: `SWARMLAB_SEED`, or else `SWARMLAB_FIRST_SEED`, which `make test` derives from the commit.
+    public static let first: UInt64 = number("SWARMLAB_SEED") ?? number("SWARMLAB_FIRST_SEED") ?? 1
+
     private let all: ClosedRange<UInt64>
     private let name: String
 
@@ -9,12 +12,8 @@ public struct Seeds {
     ///   - usual: Number of seeds to run, unless `SWARMLAB_SEEDS` sets another number or `SWARMLAB_SEED` a single seed.
     ///   - name: The simulation's name in the output.
     public init(_ usual: UInt64, of name: String) {
-        let environment = ProcessInfo.processInfo.environment
-        if let one = environment["SWARMLAB_SEED"].flatMap(UInt64.init) {
-            all = one...one
-        } else {
-            all = 1...max(1, environment["SWARMLAB_SEEDS"].flatMap(UInt64.init) ?? usual)
-        }
+        let count = Self.number("SWARMLAB_SEED") == nil ? max(1, Self.number("SWARMLAB_SEEDS") ?? usual) : 1
+        all = Self.first...(Self.first + (count - 1))
         self.name = name
     }
 
@@ -28,6 +27,10 @@ public struct Seeds {
         let clock = ContinuousClock()
         let time = clock.measure { for seed in all { body(seed) } }
         let rate = Double(all.count) / max(time / .seconds(60), 1e-9)
-        print("\(name): \(all.count) seeds, \(Int(rate)) a minute")
+        print("\(name): seeds \(all.lowerBound) to \(all.upperBound), \(Int(rate)) a minute")
+    }
+
+    private static func number(_ variable: String) -> UInt64? {
+        ProcessInfo.processInfo.environment[variable].flatMap(UInt64.init)
     }
 }

@@ -1,3 +1,4 @@
+import Checkout
 import DockerAPI
 import DockerAPIServer
 import Foundation
@@ -84,7 +85,7 @@ import Testing
 
     @Test(arguments: ["services", "tasks"])
     func `recorded objects have the same meaning as for Foundation`(name: String) throws {
-        let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../Shared/DockerAPI/Recorded")
+        let folder = Checkout.file("Tests/Shared/DockerAPI/Recorded")
         let data = try Data(contentsOf: folder.appending(path: name + ".json"))
         if name == "services" {
             #expect(try JSONBody.decode([SwarmService].self, from: data) == JSONDecoder().decode([SwarmService].self, from: data))

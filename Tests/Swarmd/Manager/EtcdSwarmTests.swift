@@ -91,8 +91,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: FileManager.default.fileExists(atPath: "/proc/net/if_inet6")))
-    func `a manager on a host with IPv6 alone uses it`() async throws {
+    @Test func `a manager on a host with IPv6 alone uses it`() async throws {
+        try #require(FileManager.default.fileExists(atPath: "/proc/net/if_inet6"), "needs a kernel with IPv6")
         // The client's default listen address is that of IPv4.
         let addresses: LocalSwarm.Addresses = { ("0.0.0.0:\($1.port)", "[::1]:\($1.port)") }
         try await LocalSwarm.with(managers: 1, addresses: addresses) { swarm in

@@ -185,10 +185,8 @@ struct HostileNodeTests {
 
     /// Sends valid messages with random changes, and starts a new session whenever one is refused.
     @Test func `corrupted messages affect no other node`() async throws {
-        let seed =
-            ProcessInfo.processInfo.environment["SWARMLAB_SEED"].flatMap(UInt64.init) ?? UInt64.random(in: 1...UInt64(UInt32.max))
-        print("corrupted messages: repeat with SWARMLAB_SEED=\(seed)")
-        var random = SeededRandom(seed: seed)
+        print("corrupted messages: repeat with SEED=\(Seeds.first)")
+        var random = SeededRandom(seed: Seeds.first)
         let scene = try await Scene()
         let report = scene.hostile.report {
             ($0.address, $0.dataPath, $0.tunnelKey) = ("127.0.0.1:2377", "127.0.0.1", Data(repeating: 9, count: 32))

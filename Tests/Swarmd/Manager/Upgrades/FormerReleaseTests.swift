@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import SwarmModel
 import SwarmRPC
@@ -14,7 +15,7 @@ import Testing
     private static let releases = ["d5fae4e", "0.1.0", "03b500b", "483fc378"]
 
     private func file(_ name: String) -> URL {
-        URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Recorded/\(name)")
+        Checkout.file("Tests/Swarmd/Manager/Upgrades/Recorded/\(name)")
     }
 
     // MARK: The store

@@ -1,5 +1,9 @@
 # Each target installs or builds its requirements first.
 
+# All clones compile in this folder, so the dependencies are compiled once. It can be deleted at any time.
+export SWARMLAB_BUILD_CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/swarmlab/build
+COMPILE = scripts/build/compile
+
 # Debug builds, for tests.
 CONFIGURATION ?= debug
 SCRATCH ?= .build
@@ -10,8 +14,7 @@ BATCHES := $(shell echo $$((($$(nproc) + 1) / 2)))
 # lld links twice as fast as the default linker. Without exported symbols it drops unused code. Packed relocations need glibc 2.36.
 LINK_FLAGS = -Xswiftc -use-ld=lld -Xlinker --no-export-dynamic -Xlinker -z -Xlinker pack-relative-relocs
 # Without the index for editors, which they build themselves.
-SWIFT_FLAGS = --configuration $(CONFIGURATION) --scratch-path $(SCRATCH) --disable-index-store -debug-info-format $(DEBUG_INFO) \
-	-Xswiftc -driver-batch-count -Xswiftc $(BATCHES) $(LINK_FLAGS)
+SWIFT_FLAGS = --disable-index-store -debug-info-format $(DEBUG_INFO) -Xswiftc -driver-batch-count -Xswiftc $(BATCHES) $(LINK_FLAGS)
 # Optimized builds, for use.
 RELEASE ?= $(or $(SWARMD_SCRATCH),.build-release)
 PROGRAMS = swarmd swarm machine lab
@@ -23,18 +26,21 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH = 8
 # Test environments need root. Everything is built as the user.
 AS_ROOT = scripts/as-root
 
-.PHONY: help setup setup-package setup-tests sudo libvirt build images lab labs package install test test-all test-compile test-build test-unit test-component test-bed test-vm test-node test-node-faults test-node-services test-node-swarm test-packages test-package test-computer-disk test-computer test-page test-course test-network test-servers test-servers-long test-survival test-survival-long test-pytest test-hosts test-host test-upgrade test-lab test-lab-faults robustness differences differences-vm test-differences test-clients bench-machine bench-servers bench-lab bench-testing bench-class bench-swarm bench-services bench-mesh bench-classic bench-scheduler bench-scale bench-store bench-leaks simulate format reference lint lint-sources lint-generated clean
+# No target is a file.
+.PHONY: $(shell sed -n 's/^\([a-z][a-z -]*\):.*/\1/p' $(MAKEFILE_LIST))
 
-help: ## list the targets
-	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | column -t -s '	'
+help:
+	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | awk -F '	' '{ printf "%-14s%s\n", $$1, $$2 }'
+	@printf '\n%s\n' 'TIER=node runs one tier, and FILTER=REGEX the tests whose names match.'
+	@echo 'See CONTRIBUTING.md for tests, and docs/figures.md for benchmarks.'
 
-setup: ## install the Debian packages for building and using the programs
+setup: ## install the Debian packages that the programs need
 	@scripts/setup
 
 setup-package:
 	@scripts/setup --package
 
-setup-tests: ## install those for tests, linters and benchmarks, too
+setup-tests:
 	@scripts/setup --tests
 
 # These ask for the password before the build, if it will be needed afterwards. PPID is make.
@@ -46,24 +52,24 @@ libvirt: setup
 
 # The programs are linked statically, because machines and users have no Swift libraries, and optimized for size, which saves memory in
 # every machine.
-RELEASE_FLAGS = -Xswiftc -Osize -Xcc -Os -Xswiftc -L$(abspath $(RELEASE))/archives -Xlinker -s -Xlinker --icf=safe $(LINK_FLAGS)
-BUILD_RELEASE = swift build --configuration release --static-swift-stdlib --scratch-path $(RELEASE) $(RELEASE_FLAGS)
+ARCHIVES = $(abspath $(SWARMLAB_BUILD_CACHE))/archives
+RELEASE_FLAGS = --static-swift-stdlib --disable-index-store -debug-info-format none -Xswiftc -Osize -Xcc -Os -Xswiftc -L$(ARCHIVES) \
+	-Xlinker -s -Xlinker --icf=safe $(LINK_FLAGS)
+COMPILE_RELEASE = $(COMPILE) --configuration release --flags='$(RELEASE_FLAGS)'
 
 build: setup page ## build the programs in bin/
-	@mkdir -p $(RELEASE)/archives
-	@ln -sfn "$$(clang -print-file-name=libstdc++.a)" $(RELEASE)/archives/libstdc++.a
-	@for program in $(PROGRAMS); do echo "Building $$program" && $(BUILD_RELEASE) --product $$program || exit 1; done
+	@mkdir -p $(ARCHIVES)
+	@ln -sfn "$$(clang -print-file-name=libstdc++.a)" $(ARCHIVES)/libstdc++.a
+	@SWARMLAB_PROGRAMS_ONLY=1 $(COMPILE_RELEASE) $(RELEASE)/release $(PROGRAMS)
 	@$(call LINK_PROGRAMS,$(RELEASE)/release)
 
 # The folder `page` exists, but only the script knows whether it is complete.
-.PHONY: page
 page: setup
 	@scripts/build/page-terminal
 
 LINK_PROGRAMS = mkdir -p bin && ln -sfn machine bin/docker-machine \
 	&& for program in $(PROGRAMS); do ln -sfn "$$(realpath $(1))/$$program" bin/$$program; done
 
-.PHONY: swarmd
 swarmd: build
 
 # The program `swarm` is part of a recipe, so a new one makes the container images out of date.
@@ -74,280 +80,167 @@ images: build ## build missing guest and container images
 lab: libvirt images ## run the first tutorial on three machines
 	scripts/with-libvirt bin/lab run labs/tutorial-3-nodes.yaml
 
-labs: sudo images ## run every lab on virtual machines, one on a busy host, and the packages on a second computer
+# Every lab on virtual machines, one on a busy host, and the optimized packages on all emulated computers.
+labs: sudo images
 	$(AS_ROOT) scripts/test/labs
 	$(AS_ROOT) scripts/test/labs --busy tutorial-3-nodes
 	$(MAKE) test-host
 
-package: setup-package images ## build the packages in .build-packages: deb, rpm and tar
+package: setup-package images ## build deb, rpm and tar packages in .build-packages
 	scripts/package
 
 PREFIX ?= /usr/local
 
-install: ## install the built programs and labs: PREFIX=/usr/local, DESTDIR=
+install: ## install the built programs and labs: PREFIX=/usr/local
 	scripts/build/install-files "$(DESTDIR)$(PREFIX)"
 	test -e "$(DESTDIR)$(PREFIX)/bin/docker-machine" || ln -s machine "$(DESTDIR)$(PREFIX)/bin/docker-machine"
 
-# The stages of `make test` and `make test-all`, one after the other. In a stage, tiers joined by + run in turn, and such chains, joined
-# by commas, at the same time: three of them keep two processors busy.
-STAGE_COMPILE = lint-sources,test-compile
-STAGE_BUILD = test-build+test-packages,lint-generated+test-unit
-CHAIN_MACHINES = test-node-faults+test-lab+test-bed+test-differences+test-computer-disk
-CHAIN_SWARMS = test-node-services+test-node-swarm+test-hosts+test-servers+test-network+test-survival
-CHAIN_USERS = test-component+test-lab-faults+test-package+test-page+test-pytest
-STAGE_CLUSTERS = $(CHAIN_MACHINES),$(CHAIN_SWARMS),$(CHAIN_USERS)
-# An emulated computer needs both processors.
-STAGE_COMPUTER = test-computer
+# --- Tests. Tests/tiers.toml describes them. ---
 
-test: export SHORT = 1
-test-all: export SHORT =
-test: ## run lint, the unit and component tests, and a choice of each tier with machines, as CI does
-test-all: ## the same, with all tests of these tiers
-test test-all: sudo setup-tests
-	@scripts/test/tiers $(STAGE_COMPILE) $(STAGE_BUILD) $(STAGE_CLUSTERS) $(STAGE_COMPUTER)
+# Only from the command line: a variable of the environment would narrow `make test`.
+TIER =
+FILTER =
+SLICE =
+SEED =
+LIST =
+RECORD =
+BASE = origin/main
+# The orchestrators of the tier node. ORCHESTRATORS=engine verifies the tests themselves against Docker's Swarm mode.
+export ORCHESTRATORS ?= swarmd
 
-# With SHORT=1, the tiers with machines run only these tests. CI has no time for more: a test that is added here replaces another.
-SHORT_NODE_FAULTS = killed.leader survives.a.power.failure
-SHORT_NODE_SERVICES = created,.scaled files.in.their.containers tasks.of.a.dead.node published.port.balances during.a.service.update \
-	containers.can.join.networks
-SHORT_NODE_SWARM = NodesInitTests NodesHabitTests NodesRobustnessTests requires.a.valid.token many.engines
-SHORT_BED = flags.create.a.machine also.after.a.restart files.of.a.machine,.but engine.over.TLS
-SHORT_LABS = tutorial-3-nodes swarm-mode
-SHORT_PAGE = test_page.py
-SHORT_PYTEST = test_web.py
-SHORT_SURVIVAL = broken_release_that_looks_successful
-SHORT_NETWORK = public_name_gives or firewall_is_named
-SHORT_SERVERS = reads_and_writes
-SHORT_HOSTS = goes_to_a_host or students_go_on
-
-# With SHORT=1, the arguments that choose tests: of Swift by a module and patterns, of pytest by an expression.
-CHOOSE_SWIFT = $(if $(SHORT),$(patsubst %,--filter '^$(1)\..*%',$(2)))
-CHOOSE_PYTHON = $(if $(SHORT),-k '$(1)')
-
-# Tests install debug builds in machines and images, so that CI compiles all packages only once.
+BUILT = $(abspath $(SCRATCH))/$(CONFIGURATION)
+# Tests install debug builds in machines, images and packages, so that CI compiles everything only once.
 TESTED = $(abspath $(SCRATCH))/for-machines
-# Only one `swift test` can use the build folder at a time, but several tiers run at once.
-TEST_BUNDLE = $(abspath scripts/test/bundle) $(abspath $(SCRATCH)/$(CONFIGURATION))/swarmlabPackageTests.xctest
-RUN_TESTS = $(TEST_BUNDLE) --no-parallel
+PACKAGES = $(abspath $(SCRATCH))/packages
+WITH_TESTED = env SWARMLAB_SWARMD=$(TESTED)/swarmd SWARM=$(TESTED)/swarm PACKAGES=$(PACKAGES) CLIENTS=$(abspath .build/client-tools/bin)
+# The filter as it was typed, for a shell.
+TYPED_FILTER = '$(subst ','\'',$(value FILTER))'
+RUN_TESTS = $(WITH_TESTED) SWARMLAB_PROGRAMS=$(BUILT) scripts/test/run --tier='$(TIER)' --filter=$(TYPED_FILTER) --slice='$(SLICE)' \
+	--seed='$(SEED)' $(if $(LIST),--list) $(if $(RECORD),--record)
 
-# SwiftPM plans the whole build again when a variable changes, such as FILTER.
-WITHOUT_MAKE = env $(addprefix --unset=,MAKEFLAGS MAKELEVEL MAKEOVERRIDES MFLAGS FILTER SHORT TEST_RECORD)
+test-unit: test-compile ## run the unit tests, which need neither machines nor root
+	@$(RUN_TESTS) --tier=unit
 
-# scripts/test/tiers sets COMPILED when this was done: even without changes, it takes a minute while other tiers wait for it.
+test: sudo test-compile ## run what CI runs: a fixed set, and this commit's slice of the rest
+	@$(RUN_TESTS)
+
+test-changed: sudo test-compile ## run the whole tiers of what differs from origin/main
+	@$(RUN_TESTS) --changed='$(BASE)'
+
+test-all: sudo test-compile ## run every test, which takes hours
+	@$(RUN_TESTS) --all
+
+# The following targets prepare what tiers need.
 test-compile: setup-tests
-	$(if $(COMPILED),,$(WITHOUT_MAKE) swift build --build-tests $(SWIFT_FLAGS))
+	@$(COMPILE) --configuration $(CONFIGURATION) --flags='$(SWIFT_FLAGS)' --choose=--build-tests $(BUILT) $(PROGRAMS) swarmlabPackageTests.xctest
 
 test-build: sudo test-compile page
-	@$(call LINK_PROGRAMS,$(SCRATCH)/$(CONFIGURATION))
+	@$(call LINK_PROGRAMS,$(BUILT))
 	@mkdir -p $(TESTED)
-	@cd $(SCRATCH)/$(CONFIGURATION) && for program in swarmd swarm; do \
+	@cd $(BUILT) && for program in swarmd swarm; do \
 		test $(TESTED)/$$program -nt $$program || strip --remove-section=.swift_ast -o $(TESTED)/$$program $$program || exit 1; done
 	@install -D -C $(TESTED)/swarm images/containers/swarm/root/bin/swarm
 	bin/machine image build
 
-# These suites start other processes, need root, or need a CPU for themselves. Kernel tests create their own network namespaces.
-COMPONENTS = 'Tests\.Etcd|SimulationTests|KernelTests|ClusterNodeTests|HostShellTests|SecretFileTests|WorkerTests.*removed.tasks'
-
-# Only from the command line: a variable of the environment would narrow `make test`.
-FILTER =
-
-test-unit: test-compile ## test logic, codecs and golden files: FILTER=FaultTests chooses tests by a regular expression
-	$(if $(FILTER),,scripts/test/check-tiers && scripts/test/check-setup)
-	$(TEST_BUNDLE) --skip $(COMPONENTS) --skip 'Tests\.(Bed|Nodes|Upgrade)' $(if $(FILTER),--filter '$(FILTER)')
-
-test-component: test-build ## test the store with etcd, the kernel's network rules, and simulated swarms
-	$(AS_ROOT) $(RUN_TESTS) --filter $(COMPONENTS)
-
-# These tests take long without KVM.
-LONG = 'Bed(Checkpoint|Fork|Template)Tests|BedMachineTests.*survives|BedSwarmdTests.*(replaced|boot)'
-
-test-bed: export SWARMLAB_SWARMD = $(TESTED)/swarmd
-test-bed: test-build ## test libvirt and machine with light and virtual machines
-	$(AS_ROOT) setsid --wait scripts/test/check-testbed
-	$(AS_ROOT) scripts/testbed $(RUN_TESTS) --filter 'LibvirtTests\.Bed'
-	$(AS_ROOT) scripts/in-testbed $(RUN_TESTS) $(or $(call CHOOSE_SWIFT,MachineCoreTests,$(SHORT_BED)),--filter 'MachineCoreTests\.Bed' --skip $(LONG))
-
-test-vm: export SWARMLAB_SWARMD = $(TESTED)/swarmd
-test-vm: test-build ## test forks, templates, checkpoints and swarmd on virtual machines
-	$(AS_ROOT) scripts/in-testbed $(RUN_TESTS) --filter $(LONG)
-
-# The orchestrators under test. ORCHESTRATORS=engine verifies the tests themselves against Docker's Swarm mode.
-ORCHESTRATORS ?= swarmd
-NODE_TESTS = --filter 'EndToEndTests\.Nodes'
-SHORT_NODE = $(SHORT_NODE_FAULTS) $(SHORT_NODE_SERVICES) $(SHORT_NODE_SWARM)
-
-test-node: test-build ## test swarms of light machines
-	SWARMLAB_SWARMD=$(TESTED)/swarmd SWARM=$(TESTED)/swarm ORCHESTRATORS="$(ORCHESTRATORS)" $(AS_ROOT) scripts/nodes-bed $(RUN_TESTS) \
-		$(or $(call CHOOSE_SWIFT,EndToEndTests,$(SHORT_NODE)),$(NODE_TESTS))
-
-# The parts spend most of their time waiting, so they can run at the same time.
-SERVICE_TESTS = 'EndToEndTests\.Nodes(Attachable|Mesh|Network|Service|Update)'
-FAULT_TESTS = 'EndToEndTests\.Nodes(Backup|Clock|Fault|Move)'
-test-node-services: NODE_TESTS = --filter $(SERVICE_TESTS)
-test-node-faults: NODE_TESTS = --filter $(FAULT_TESTS)
-test-node-swarm: NODE_TESTS += --skip $(SERVICE_TESTS) --skip $(FAULT_TESTS)
-test-node-services: SHORT_NODE = $(SHORT_NODE_SERVICES)
-test-node-faults: SHORT_NODE = $(SHORT_NODE_FAULTS)
-test-node-swarm: SHORT_NODE = $(SHORT_NODE_SWARM)
-test-node-services test-node-faults test-node-swarm: test-node
-
-test-page test-course: export SWARMLAB_SWARMD = $(TESTED)/swarmd
-test-page: test-build ## test the page of labs in Chromium
-	$(AS_ROOT) scripts/test/page $(call CHOOSE_PYTHON,$(SHORT_PAGE))
-
-LESSONS ?=
-
-test-course: test-build ## follow all lessons on the page, as a student and as a careless learner: LESSONS=stacks, SEED=17 and MACHINE_LIGHT=0 choose
-	LESSONS='$(LESSONS)' SEED=$(SEED) $(AS_ROOT) scripts/test/page --course
-
-test-hosts: export SWARMLAB_SWARMD = $(TESTED)/swarmd
-test-hosts: test-build ## test labs and a class on two other computers
-	$(AS_ROOT) scripts/test/remote-hosts $(call CHOOSE_PYTHON,$(SHORT_HOSTS))
-
-test-network: export SWARMLAB_SWARMD = $(TESTED)/swarmd
-test-network: test-build ## test where images come from, firewalls and taken ports
-	$(AS_ROOT) scripts/test/network $(call CHOOSE_PYTHON,$(SHORT_NETWORK))
-
-test-servers test-servers-long: export SWARMLAB_SWARMD = $(TESTED)/swarmd
-test-servers: test-build ## test versions of Docker, provisioning, shared folders and networks
-	$(AS_ROOT) scripts/test/servers $(call CHOOSE_PYTHON,$(SHORT_SERVERS))
-
-test-servers-long: test-build ## test two dozen of Debian's packages, and disks and folders of virtual machines
-	$(AS_ROOT) scripts/test/servers --long
-
-test-survival test-survival-long: export SWARMLAB_SWARMD = $(TESTED)/swarmd
-test-survival: test-build ## test a few trials of lab try --survive
-	$(AS_ROOT) scripts/test/survival $(call CHOOSE_PYTHON,$(SHORT_SURVIVAL))
-
-test-survival-long: test-build ## test all trials on stacks with planted flaws, and the labs of their findings
-	$(AS_ROOT) scripts/test/survival --long
-
-test-pytest: export SWARMLAB_SWARMD = $(TESTED)/swarmd
-test-pytest: test-build ## test own images and stacks, and the example of pytest-swarmlab
-	$(AS_ROOT) scripts/test/pytest $(call CHOOSE_PYTHON,$(SHORT_PYTEST))
-
-# make test-package SUITES='bookworm trixie' chooses Debian's releases.
-SUITES ?= bookworm
-PACKAGES = $(abspath $(SCRATCH))/packages
-
-# scripts/test/tiers sets PACKAGED when this was done, because two tiers use the packages at the same time.
 test-packages: test-build
-	$(if $(PACKAGED),,scripts/package $(PACKAGES))
+	scripts/package $(PACKAGES)
 
-test-package: test-packages ## install the packages in a new system, and run labs there as an ordinary user
-	$(AS_ROOT) scripts/test/package $(if $(SHORT),--short) $(PACKAGES) $(SUITES)
+test-client-tools: test-build
+	@scripts/build/conda-tools client-tools docker-cli=29.5.2 docker-compose=5.5.1 traefik=3.7.1 prometheus=2.34.0 ansible=13.4.0 docker-py
 
-# scripts/test/tiers sets INSTALLED when this was done beside other tiers.
-test-computer-disk: test-packages
-	$(if $(INSTALLED),,$(AS_ROOT) scripts/test/computers --install $(SCRATCH)/computer $(PACKAGES) light)
-
-test-computer: test-computer-disk ## run a service on light machines on an emulated Debian 13 with systemd and cgroup v2
-	$(AS_ROOT) scripts/test/computers --boot $(SCRATCH)/computer $(PACKAGES) light
-
-# The names of files in Tests/Computers.
-COMPUTERS ?=
-
-test-host: sudo package ## try the packages on emulated computers of all kinds: COMPUTERS='sid ufw' chooses some
-	$(AS_ROOT) scripts/test/computers .build-packages $(COMPUTERS)
-
-# Before the first release, the last state that was published.
+# Before the first release, the last published state whose swarms have an older version.
 PREVIOUS ?= $(or $(shell git describe --tags --abbrev=0 HEAD^ 2>/dev/null),483fc378)
 
-test-upgrade: export NEXT_SWARMD = $(TESTED)/swarmd
-test-upgrade: test-build ## test machines, labs and a rolling upgrade from the last release: PREVIOUS=v0.1.0 chooses another revision
-	$(AS_ROOT) scripts/test/upgrade $(PREVIOUS)
-	@if [ -e .build-previous/images/node/root/usr/lib/swarmlab/container-init ]; then \
-		SWARMLAB_IMAGES=$(abspath .build-previous/images) SWARMLAB_SWARMD=$(abspath .build-previous/swarmd) \
-			$(AS_ROOT) scripts/nodes-bed $(RUN_TESTS) --filter 'EndToEndTests\.Upgrade'; \
-	else echo 'Not run: the upgrade of larger swarms, because $(PREVIOUS) has no light machines'; fi
+test-previous: test-build
+	scripts/build/previous-release $(PREVIOUS) '$(SWIFT_FLAGS)'
+
+# --- Searches, which take as long as they are told to. ---
 
 SEEDS ?=
-SEED ?=
 MINUTES ?= 10
+NEW_SEED = $(or $(SEED),$(shell shuf -i 1-999999 -n 1))
 
-robustness: NODE_TESTS = --filter 'EndToEndTests\.NodesRobustness'
 robustness: export SWARMLAB_MINUTES = $(MINUTES)
-robustness: export SWARMLAB_SEED = $(SEED)
-robustness: test-node ## test swarmd with random clients and faults: MINUTES=60 sets the time, SEED=17 repeats a run's choices
+robustness: test-build
+	$(WITH_TESTED) SWARMLAB_SEED=$(NEW_SEED) $(AS_ROOT) scripts/nodes-bed $(BUILT)/swarmlabPackageTests.xctest \
+		--testing-library swift-testing --filter 'EndToEndTests\.NodesRobustness'
+
+simulate: test-compile
+	SWARMLAB_SEEDS=$(SEEDS) SWARMLAB_SEED=$(SEED) nice $(BUILT)/swarmlabPackageTests.xctest --testing-library swift-testing --filter SimulationTests
 
 # CONTROL=1 compares Docker with itself.
 CONTROL =
-SEARCH = api=$$(scripts/build/api-specification) && SWARMLAB_SWARMD=$(TESTED)/swarmd $(AS_ROOT) scripts/nodes-bed \
-	Tests/Differences/search.py --specification "$$api"
 
-differences: test-build ## search for differences from Docker's Swarm mode: MINUTES=60 sets the time, SEEDS='3 17' repeats sequences
-	$(SEARCH) --minutes $(MINUTES) $(if $(CONTROL),--control) $(SEEDS)
+differences: test-build
+	$(WITH_TESTED) $(AS_ROOT) scripts/test/differences --minutes $(MINUTES) $(if $(CONTROL),--control) $(SEEDS)
 
-differences-vm: test-build ## the same on virtual machines, for published ports and virtual addresses
-	$(SEARCH) --machines --shrink 0 --minutes $(MINUTES) $(SEEDS)
+differences-vm: test-build
+	$(WITH_TESTED) $(AS_ROOT) scripts/test/differences --machines --shrink 0 --minutes $(MINUTES) $(SEEDS)
 
-test-differences: test-build ## compare a few fixed sequences with Docker's Swarm mode
-	$(SEARCH) --shrink 0 1 2
+# The optimized packages on emulated computers. COMPUTERS has names of files in Tests/Computers.
+test-host: sudo package
+	$(AS_ROOT) scripts/test/computers .build-packages $(COMPUTERS)
 
-test-clients: test-build ## run Compose, Traefik, Prometheus, Ansible and the newest docker client against both orchestrators
-	clients=$$(scripts/build/client-tools) && tools=$$(scripts/build/python-tools) && SWARMLAB_SWARMD=$(TESTED)/swarmd $(AS_ROOT) scripts/nodes-bed \
-		env CLIENTS="$$clients" "$$tools/pytest" -p no:cacheprovider --tb short -q Tests/Differences/test_clients.py
+include scripts/test/former-targets.mk
 
-# These labs need checkpoints, or modules that not every host's kernel has.
-VM_LABS = rewind encrypted-network routing-mesh hardware-faults shared-storage
+# --- Benchmarks. docs/figures.md has their results. ---
 
-# These lessons do not fit into the time of `make test-all`. `make labs` runs them.
-LONG_LABS = broken data jobs-and-images networking placement stacks troubleshooting
-
-# The lab `faults` has a target of its own, because it mostly waits, and other tests can run meanwhile.
-LIGHT_LABS = $(filter-out $(VM_LABS) $(LONG_LABS) faults,$(patsubst labs/%.yaml,%,$(wildcard labs/*.yaml)))
-LABS ?= $(if $(SHORT),$(SHORT_LABS),$(LIGHT_LABS))
-
-test-lab test-lab-faults: export SWARMLAB_SWARMD = $(TESTED)/swarmd
-test-lab: test-build ## run the labs on light machines: LABS=swarm-mode chooses some
-	$(AS_ROOT) scripts/test/labs --light $(LABS)
-
-test-lab-faults: test-build ## run the lab about faults on light machines
-	$(AS_ROOT) scripts/test/labs --light faults
-
-bench-machine: sudo setup-tests images ## measure machines and checkpoints
+# Measures machines and checkpoints.
+bench-machine: sudo setup-tests images
 	$(AS_ROOT) scripts/bench/machine
 
-bench-servers: sudo setup-tests images ## measure machines with other engines, provisioning, disks, networks and folders
+# Measures machines with other engines, provisioning, disks, networks and folders.
+bench-servers: sudo setup-tests images
 	$(AS_ROOT) scripts/bench/servers
 
-bench-lab: sudo setup-tests images ## compare a lab with Docker's Swarm mode, by step and program
+# Compares a lab with Docker's Swarm mode, by step and program.
+bench-lab: sudo setup-tests images
 	$(AS_ROOT) scripts/bench/lab
 
-bench-testing: sudo setup-tests images ## measure lab try, lab load, and a fresh swarm for each test
+# Measures lab try, lab load, and a fresh swarm for each test.
+bench-testing: sudo setup-tests images
 	$(AS_ROOT) scripts/bench/testing
 
-bench-class: sudo setup-tests images ## measure a class of 12 students
+# Measures a class of 12 students.
+bench-class: sudo setup-tests images
 	$(AS_ROOT) scripts/bench/class
 
-bench-swarm: sudo setup-tests images ## compare cluster operations with Docker's Swarm mode
+# Compares cluster operations with Docker's Swarm mode.
+bench-swarm: sudo setup-tests images
 	$(AS_ROOT) scripts/nodes-bed scripts/bench/swarm
 
-bench-services: sudo setup-tests images ## compare services with Docker's Swarm mode
+# Compares services with Docker's Swarm mode.
+bench-services: sudo setup-tests images
 	$(AS_ROOT) scripts/nodes-bed scripts/bench/services
 
-bench-mesh: sudo setup-tests images ## compare published ports and virtual addresses with Docker's Swarm mode
+# Compares published ports and virtual addresses with Docker's Swarm mode.
+bench-mesh: sudo setup-tests images
 	$(AS_ROOT) scripts/in-testbed scripts/bench/mesh --machines --runs 3
 	$(AS_ROOT) scripts/nodes-bed scripts/bench/mesh --runs 3 swarmd
 
-bench-classic: sudo setup-tests images ## compare classic Swarm with a single engine
+# Compares classic Swarm with a single engine.
+bench-classic: sudo setup-tests images
 	SWARM=bin/swarm $(AS_ROOT) scripts/nodes-bed scripts/bench/classic
 
-bench-scheduler: ## measure the scheduler
-	swift run --configuration release --scratch-path $(RELEASE)/bench bench-scheduler
+# Measures the scheduler.
+bench-scheduler:
+	$(COMPILE) --configuration release --choose='--product bench-scheduler' $(RELEASE)/bench bench-scheduler
+	$(RELEASE)/bench/bench-scheduler
 
-bench-scale: sudo setup-tests images ## measure a swarm of 1,000 simulated nodes
-	$(BUILD_RELEASE) --product simulated-nodes
+# Measures a swarm of 1,000 simulated nodes.
+bench-scale: sudo setup-tests images
+	$(COMPILE_RELEASE) --choose='--product simulated-nodes' $(RELEASE)/release simulated-nodes
 	PATH="$(abspath $(RELEASE))/release:$$PATH" $(AS_ROOT) scripts/nodes-bed scripts/bench/scale
 
-bench-store: sudo setup-tests images ## create and remove 1,000 large configs on a manager with little memory
+# Creates and removes 1,000 large configs on a manager with little memory.
+bench-store: sudo setup-tests images
 	$(AS_ROOT) scripts/nodes-bed scripts/bench/store
 
-bench-leaks: sudo setup-tests images ## measure what remains after 10,000 tasks
+# Measures what remains after 10,000 tasks.
+bench-leaks: sudo setup-tests images
 	$(AS_ROOT) scripts/nodes-bed scripts/bench/leaks
 
-simulate: setup ## run the simulations: SEEDS=5000 runs many, SEED=17 repeats one
-	SWARMLAB_SEEDS=$(SEEDS) SWARMLAB_SEED=$(SEED) nice swift test $(SWIFT_FLAGS) --filter 'SimulationTests'
+# --- Sources. ---
 
 # swift format opens all files at once, and logins allow 1024 until a program asks for more.
 MANY_FILES = ulimit -Sn "$$(ulimit -Hn)";
@@ -356,18 +249,18 @@ format: ## format the sources
 	$(MANY_FILES) swift format --in-place --recursive --parallel Package.swift Sources Tests Benchmarks
 
 reference: test-compile ## write docs/commands.md from the help of the programs
-	scripts/generate/reference $(SCRATCH)/$(CONFIGURATION) >docs/commands.md
+	scripts/generate/reference $(BUILT) >docs/commands.md
 
-lint: lint-sources lint-generated ## both of the following
+lint: lint-sources lint-generated ## check format, types, comments and generated files
 
-lint-generated: test-compile ## check that docs/commands.md and the code of the protocols are up to date
-	scripts/lint/generated $(SCRATCH)/$(CONFIGURATION)
+lint-generated: test-compile
+	scripts/lint/generated $(BUILT)
 
-lint-sources: setup-tests page ## check formatting, scripts and the language of comments, without a build
+lint-sources: setup-tests page
 	$(MANY_FILES) swift format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
 	scripts/lint/imports
 	scripts/lint/language
 	scripts/lint/scripts
 
-clean: ## delete build output, except images
+clean: ## delete this clone's build output, but not the shared caches
 	rm -rf $(SCRATCH) $(RELEASE) .build-previous bin

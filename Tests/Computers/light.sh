@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
-# Debian 13 as it is after its installation, with a service on two light machines. `make test` boots this computer.
+# Debian 13 as it is after its installation, with a service on two light machines.
 INCLUDE=libvirt-daemon-driver-lxc
 
 try() {

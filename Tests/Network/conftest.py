@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from commands import sh
 from docker_hub import DockerHub
+from harness import sh
 
 
 @pytest.fixture(scope="module", autouse=True)

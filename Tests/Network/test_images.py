@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from commands import dropping, on, sh
 from docker_hub import DockerHub
+from harness import dropping, on, sh
 
 STAND_IN = "docker image inspect --format '{{json .Config.Labels}}'"
 

@@ -4,7 +4,7 @@ import socket
 from pathlib import Path
 
 import pytest
-from commands import dropping, on, sh
+from harness import dropping, on, sh
 
 
 def remains() -> str:

@@ -1,4 +1,4 @@
-"""Follows every shipped lesson on the page: as a student of a class, and as a careless learner. `make test-course` runs these tests.
+"""Follows every shipped lesson on the page: as a student of a class, and as a careless learner. The tier `course` runs these tests.
 
 LESSONS chooses lessons, and SEED the mishaps. MACHINE_LIGHT=0 uses virtual machines.
 """
@@ -15,7 +15,7 @@ from playwright.sync_api import Page, expect
 from witness import Witness
 
 LESSONS = os.environ.get("LESSONS", "").split() or re.findall(r"^([a-z0-9-]+) +\d", lab("learn", "--language", "en"), re.MULTILINE)
-SEED = int(os.environ.get("SEED") or 1)
+SEED = int(os.environ.get("SEED") or os.environ.get("SWARMLAB_FIRST_SEED") or 1)
 
 
 @pytest.mark.parametrize("lesson", LESSONS)

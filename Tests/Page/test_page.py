@@ -1,13 +1,14 @@
-"""Tests of a lab's page in Chromium, with light machines. `make test-page` runs them in a test environment."""
+"""Tests of a lab's page in Chromium, with light machines. The tier `page` runs them in a test environment."""
 
 import http.client
 import os
 import re
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from harness import eventually
 from pages import PATIENCE, lab, screen, serving
 from playwright.sync_api import Page, expect
 
@@ -38,13 +39,6 @@ def type_command(page: Page, machine: str, command: str) -> None:
     page.keyboard.type(command + "\n")
 
 
-def eventually(condition: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + PATIENCE / 1000
-    while not condition():
-        assert time.monotonic() < deadline, "the condition never became true"
-        time.sleep(0.2)
-
-
 def shown_tasks(page: Page, machine: str) -> set[str]:
     card = page.locator(".machine", has=page.get_by_role("heading", name=machine))
     return set(card.locator(".task.running").all_inner_texts())
@@ -64,9 +58,9 @@ def test_shows_what_docker_shows_also_after_a_power_failure(page: Page, address:
         expected = placement()
         return sum(map(len, expected.values())) == 4 and all(shown_tasks(page, name) == expected[name] for name in expected)
 
-    eventually(agrees)
+    eventually(agrees, PATIENCE / 1000)
     strip = page.locator("#ports li", has_text=":8081")
-    eventually(lambda: len({block.get_attribute("data-task") for block in strip.locator("i").all()} - {""}) > 1)
+    eventually(lambda: len({block.get_attribute("data-task") for block in strip.locator("i").all()} - {""}) > 1, PATIENCE / 1000)
     expect(page.locator("#legend")).to_contain_text("a request to worker-2")
 
     page.get_by_role("button", name="Cut the power: manager-1").click()
@@ -78,7 +72,7 @@ def test_shows_what_docker_shows_also_after_a_power_failure(page: Page, address:
     page.get_by_role("dialog").get_by_role("button", name="Cut the power").click()
     card = page.locator(".machine", has=page.get_by_role("heading", name="worker-2"))
     expect(card).to_contain_text("Stopped")
-    eventually(lambda: not shown_tasks(page, "worker-2") and agrees())
+    eventually(lambda: not shown_tasks(page, "worker-2") and agrees(), PATIENCE / 1000)
     page.get_by_role("button", name="Start: worker-2").click()
     expect(card).not_to_contain_text("Stopped")
     on_manager("docker service rm web")
@@ -117,9 +111,9 @@ def test_a_cut_connection_can_be_restored(page: Page, address: str) -> None:
     page.goto(address)
     page.get_by_role("button", name="Cut the network: worker-1").click()
     page.get_by_role("dialog").get_by_role("button", name="Cut the network").click()
-    eventually(lambda: "Down" in on_manager("docker node ls --filter name=worker-1 --format '{{.Status}}'"))
+    eventually(lambda: "Down" in on_manager("docker node ls --filter name=worker-1 --format '{{.Status}}'"), PATIENCE / 1000)
     page.get_by_role("button", name="Restore connections").click()
-    eventually(lambda: "Ready" in on_manager("docker node ls --filter name=worker-1 --format '{{.Status}}'"))
+    eventually(lambda: "Ready" in on_manager("docker node ls --filter name=worker-1 --format '{{.Status}}'"), PATIENCE / 1000)
 
 
 def test_only_the_right_address_opens_the_page(page: Page, address: str) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from commands import sh
+from harness import sh
 
 
 @pytest.fixture(autouse=True)

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from harness import sh
 from pytest_swarmlab import CommandFailed, Swarm
 
 
@@ -19,12 +20,6 @@ def project(shared: Swarm, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> I
         monkeypatch.setenv(name, value)
     yield
     shared["manager-1"].succeed("docker service ls -q | xargs -r docker service rm")
-
-
-def sh(line: str, status: int = 0) -> str:
-    done = subprocess.run(line, shell=True, capture_output=True, text=True, timeout=600, check=False)
-    assert done.returncode == status, done.stdout + done.stderr
-    return done.stdout + done.stderr
 
 
 def build(name: str, says: str) -> None:
@@ -64,7 +59,7 @@ def test_images_end_with_their_lab(shared: Swarm) -> None:
     assert "docker stack deploy would refuse the original" in first
     sh("lab try --print compose.yaml | docker stack config --compose-file -")
     shared["worker-1"].fail("docker pull app")
-    second = sh("DOCKER_HOST=tcp://127.0.0.1:9 lab try --workers 0 compose.yaml", 1)
+    second = sh("DOCKER_HOST=tcp://127.0.0.1:9 lab try --workers 0 compose.yaml", status=1)
     for line in ("Docker does not answer", "the machines pull the published image: app", "cannot pull the image app"):
         assert line in second
 
@@ -86,9 +81,9 @@ def test_mistakes_are_found_before_any_machine_is_created() -> None:
     Path("deploy.yaml").write_text("{name: early, managers: 1, steps: [{deploy: compose.yaml}]}")
     Path("images.yaml").write_text("{name: early, managers: 1, images: ['nosuch:1']}")
     for command in ("lab try compose.yaml", "lab run deploy.yaml", "lab up images.yaml"):
-        assert "creating" not in sh(command, 2)
+        assert "creating" not in sh(command, status=2)
     Path("test_two.py").write_text("def test_a(swarm): pass\ndef test_b(swarm): pass\n")
-    report = sh(f"{sys.executable} -m pytest -p pytest_swarmlab.plugin --swarmlab images.yaml --swarmlab-spares 0", 1)
+    report = sh(f"{sys.executable} -m pytest -p pytest_swarmlab.plugin --swarmlab images.yaml --swarmlab-spares 0", status=1)
     assert "1 error" in report
 
 

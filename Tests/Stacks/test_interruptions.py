@@ -4,11 +4,10 @@ import os
 import signal
 import subprocess
 import sys
-import time
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+from harness import eventually
 
 TEST = """
 import pathlib, time, pytest
@@ -21,13 +20,6 @@ def test_waits(swarm):
 """
 
 
-def wait_until(condition: Callable[[], object]) -> None:
-    end = time.monotonic() + 300
-    while not condition():
-        assert time.monotonic() < end
-        time.sleep(0.2)
-
-
 def test_pytest_removes_its_swarm_after_sigterm(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     Path("lab.yaml").write_text("{name: ended, managers: 1}")
@@ -37,7 +29,7 @@ def test_pytest_removes_its_swarm_after_sigterm(tmp_path: Path, monkeypatch: pyt
     abandoned.mkdir()
     command = [sys.executable, "-m", "pytest", "-p", "pytest_swarmlab.plugin", "--swarmlab=lab.yaml", "--swarmlab-spares=0"]
     with subprocess.Popen(command, env=os.environ | {"TMPDIR": str(tmp_path)}) as run:
-        wait_until(lambda: Path("began").exists() or run.poll() is not None)
+        eventually(lambda: Path("began").exists() or run.poll() is not None)
         run.terminate()
     assert Path("began").read_text() not in subprocess.check_output(["lab", "ls"], text=True)
     assert not abandoned.exists()
@@ -49,7 +41,7 @@ def test_a_step_ends_when_lab_is_killed(tmp_path: Path) -> None:
         "{name: killed, machines: {a: {role: none, create: steps}}, steps: [{on: host, run: 'sleep 600 & echo $! >process; wait'}]}"
     )
     with subprocess.Popen(["lab", "run", str(file)]) as run:
-        wait_until(lambda: process.exists() and process.read_text())
+        eventually(lambda: process.exists() and process.read_text())
         run.send_signal(signal.SIGKILL)
-    wait_until(lambda: not Path("/proc", process.read_text().strip(), "exe").exists())
+    eventually(lambda: not Path("/proc", process.read_text().strip(), "exe").exists())
     subprocess.run(["lab", "down", str(file)], check=True)

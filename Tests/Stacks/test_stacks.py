@@ -1,4 +1,4 @@
-"""Tests of own images and Compose files on light machines. `make test-pytest` runs them in a test environment."""
+"""Tests of own images and Compose files on light machines. The tier `stacks` runs them in a test environment."""
 
 import subprocess
 from pathlib import Path

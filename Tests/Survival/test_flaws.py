@@ -1,4 +1,4 @@
-"""All trials on each stack of the folder `stacks`. `make test-survival-long` runs them."""
+"""All trials on each stack of the folder `stacks`."""
 
 from pathlib import Path
 

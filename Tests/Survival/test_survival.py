@@ -1,4 +1,4 @@
-"""A few trials of `lab try --survive` on light machines. `make test-survival` runs them."""
+"""A few trials of `lab try --survive` on light machines."""
 
 import signal
 import subprocess

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from commands import on, sh
+from harness import on, sh
 
 VERSION = "docker version --format '{{.Client.Version}} {{.Server.Version}}' | sed 's/+[a-z0-9]*//g'"
 

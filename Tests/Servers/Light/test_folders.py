@@ -3,7 +3,7 @@
 import subprocess
 from pathlib import Path
 
-from commands import on, sh
+from harness import on, sh
 
 
 def test_a_container_reads_and_writes_the_files_of_the_user(project: Path) -> None:

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from commands import on, sh
+from harness import on, sh
 
 
 def test_machines_have_different_subnets_side_by_side() -> None:

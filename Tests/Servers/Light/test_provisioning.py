@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from commands import on, sh
+from harness import on, sh
 
 LAB = """
 name: provisioned

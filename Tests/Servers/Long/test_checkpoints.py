@@ -8,7 +8,7 @@ from pathlib import Path
 from statistics import median
 
 import pytest
-from commands import on, sh
+from harness import on, sh
 
 LAB = "name: saved\ndefaults: {memory: 768}\nmanagers: 1\nworkers: 1\n"
 NODES = ("manager-1", "worker-1")

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from commands import on, sh
+from harness import on, sh
 
 LINES = (Path(__file__).parent / "packages.txt").read_text().splitlines()
 COMMANDS = dict(line.split(": ", 1) for line in LINES if not line.startswith("#"))

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from commands import sh
+from harness import sh
 
 LAB = """
 name: virtual

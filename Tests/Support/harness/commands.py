@@ -5,12 +5,13 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 
-def sh(script: str, fails: bool = False, timeout: int = 600) -> str:
-    """Runs a shell script, and returns its output and errors."""
+def sh(script: str, fails: bool = False, timeout: int = 600, status: int | None = None) -> str:
+    """Runs a shell script, and returns its output and errors. It has to succeed, unless `fails` or an exit status says otherwise."""
     result = subprocess.run(
         ["bash", "-ec", script], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=timeout, check=False
     )
-    assert (result.returncode != 0) == fails, f"{script}: exit status {result.returncode}\n{result.stdout}"
+    is_expected = (result.returncode != 0) == fails if status is None else result.returncode == status
+    assert is_expected, f"{script}: exit status {result.returncode}\n{result.stdout}"
     return result.stdout.strip()
 
 

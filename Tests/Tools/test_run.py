@@ -1,0 +1,210 @@
+"""Tests scripts/test/run, in a checkout with made-up tests."""
+
+import json
+import os
+import re
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from harness import eventually
+
+ROOT = Path(__file__).resolve().parents[2]
+
+# Stands in for a bundle of Swift tests, whose names say what they do.
+BUNDLE = """#!/usr/bin/env python3
+import json, re, sys
+def values(option): return [b for a, b in zip(sys.argv, sys.argv[1:]) if a == option]
+names = open("swift-tests").read().splitlines()
+if "--list-tests" in sys.argv: sys.exit(print(*names, sep="\\n"))
+stream, status = open(values("--event-stream-output-path")[0], "w"), 0
+def event(kind, test, **more):
+    print(json.dumps({"kind": "event", "payload": {"kind": kind, "testID": test, "instant": {"absolute": 1}, **more}}), file=stream)
+for test in (f"{name}/File.swift:1:2" for name in names):
+    if not any(re.search(pattern, test) for pattern in values("--filter")): continue
+    print("ran", test)
+    if "is skipped" in test: event("testSkipped", test); continue
+    event("testStarted", test)
+    if "crashes" in test: stream.write('{"kind": "ev'); sys.exit(139)
+    if "fails" in test: event("issueRecorded", test, issue={"isKnown": False}); status = 1
+    if "leaks" in test: status = 1
+    event("testEnded", test)
+sys.exit(status)
+"""
+FAILS_ONCE = "echo $SWARMLAB_FIRST_SEED >>seeds; [ $(wc -l <seeds) = 2 ]"
+
+
+class Checkout:
+    def __init__(self, root: Path) -> None:
+        self.root = root
+        for folder in ("scripts/test/runner", "Tests/Support/harness"):
+            shutil.copytree(ROOT / folder, root / folder)
+        shutil.copy(ROOT / "scripts/test/run", root / "scripts/test")
+        self.write("scripts/build/python-tools", f"#!/bin/sh\necho {Path(sys.executable).parent}")
+        self.write(".build/debug/swarmlabPackageTests.xctest", BUNDLE)
+        self.write("Makefile", "ready: ; @echo once >>prepared\nbroken: ; @echo 'error: does not compile'; false\n")
+        self.write("Tests/durations.json", "{}")
+        self.write(".gitignore", "__pycache__\n")
+        self.git("init")
+
+    def write(self, path: str, text: str) -> None:
+        file = self.root / path
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(text)
+        file.chmod(0o755)
+
+    def git(self, *arguments: str) -> None:
+        identity = ["-c", "user.name=Test", "-c", "user.email=test@example.test", "-c", "commit.gpgsign=false"]
+        subprocess.run(["git", *identity, *arguments], cwd=self.root, check=True, capture_output=True)
+
+    def commit(self) -> None:
+        self.git("add", ".")
+        self.git("commit", "--allow-empty", "-m", "Change")
+
+    def define(self, folders: str = "", needs: str = "ready", **tiers: str) -> None:
+        tables = (f'[tiers.{name}]\nabout = ""\nroot = false\nneeds = "{needs}"\n{keys}\n' for name, keys in tiers.items())
+        self.write("Tests/tiers.toml", f"slices = 3\n[folders]\n{folders}\n{''.join(tables)}")
+        self.commit()
+
+    def run(self, *options: str, status: int = 0) -> str:
+        command = [str(self.root / "scripts/test/run"), *options]
+        done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300, check=False)
+        assert done.returncode == status, done.stdout
+        return done.stdout
+
+    def listed(self, *options: str) -> list[str]:
+        return re.findall(r"^\w+\t\S+\t\d+\t(.*)", self.run("--list", *options), re.MULTILINE)
+
+
+@pytest.fixture
+def checkout(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Checkout:
+    monkeypatch.delenv("SWARMLAB_PROGRAMS", raising=False)
+    return Checkout(tmp_path)
+
+
+def test_a_failed_test_fails_the_run_and_is_not_repeated(checkout: Checkout) -> None:
+    checkout.define(one=f"commands = {{ flaky = '{FAILS_ONCE}', fine = 'true' }}")
+    assert checkout.run("--all", status=1).endswith("\n1 passed, 1 failed\n")
+    assert (checkout.root / "seeds").read_text() == "100\n"
+    assert (checkout.root / "prepared").read_text() == "once\n"
+
+
+def test_an_unstable_test_is_repeated_once_with_the_same_seed(checkout: Checkout) -> None:
+    checkout.define(one=f"commands = {{ flaky = '{FAILS_ONCE}' }}\nunstable = {{ flaky = 'the reason' }}")
+    assert "UNSTABLE one: flaky passed only when it was repeated: the reason" in checkout.run("--all", "--seed", "7")
+    assert (checkout.root / "seeds").read_text() == "7\n7\n"
+    assert "FAILED one: flaky" in checkout.run("--all", status=1)
+    assert (checkout.root / "seeds").read_text() == "7\n7\n100\n100\n"
+
+
+@pytest.mark.parametrize(
+    ("keys", "message"),
+    [
+        ("always = true\nunstable = { a = 'slow' }", "never repeated"),
+        ("unstable = { a = ' ' }", "has no reason"),
+        ("unstable = { a = 'x', b = 'x', c = 'x', d = 'x', e = 'x', f = 'x' }", "more than 5"),
+        ("unstable = { renamed = 'slow' }", "no test that matches"),
+        ("always = ['renamed']", "no test that matches"),
+        ("allways = true", "wrong key"),
+    ],
+)
+def test_a_mistake_in_the_table_is_refused(checkout: Checkout, keys: str, message: str) -> None:
+    checkout.define(one=f"commands = {{ a = 'true' }}\n{keys}")
+    assert message in checkout.run("--all", status=64)
+
+
+@pytest.mark.parametrize("choice", ["--tier=two", "--filter=b", "--filter=(", "--slice=4", "--slice=0/2", "--seed=x", "--changed=none"])
+def test_a_wrong_choice_is_refused(checkout: Checkout, choice: str) -> None:
+    checkout.define(one="commands = { a = 'true' }")
+    assert checkout.run(choice, status=64).startswith("test/run: ")
+
+
+@pytest.mark.parametrize(("action", "failed"), [("fails", 1), ("is skipped", 1), ("crashes", 2), ("leaks", 3)])
+def test_a_swift_test_passes_only_if_it_ran_to_its_end(checkout: Checkout, action: str, failed: int) -> None:
+    checkout.write("swift-tests", f"M.Suite/first()\nM.Suite/`it's a+b, and {action}`(_:)\nM.Suite/last()")
+    checkout.define(one="swift = ''")
+    output = checkout.run("--all", status=1)
+    assert output.endswith(f"\n{3 - failed} passed, {failed} failed\n")
+    command = re.search(rf"{action}`\(_:\)\n    make test (.*)", output)
+    assert command
+    options = [f"--{word.partition('=')[0].lower()}={word.partition('=')[2]}" for word in shlex.split(command[1])]
+    assert checkout.run(*options, status=1).partition("==> Job")[0].count("ran M.Suite") == 1
+
+
+def test_a_swift_test_runs_in_one_tier(checkout: Checkout) -> None:
+    checkout.write("swift-tests", "M.Bed/a()\nM.BedLike/a()\nM.Plain/a()\nM.Plain/aLong()\nN.Plain/a()")
+    checkout.define(bed="swift = 'Bed/|Long'", unit="swift = ''")
+    assert re.findall(r"ran (\S+)/File", checkout.run("--tier=unit")) == ["M.BedLike/a()", "M.Plain/a()", "N.Plain/a()"]
+    assert re.findall(r"ran (\S+)/File", checkout.run("--tier=bed")) == ["M.Bed/a()", "M.Plain/aLong()"]
+
+
+def test_a_python_test_passes_only_if_it_ran_and_cleaned_up(checkout: Checkout) -> None:
+    checkout.write(
+        "Tests/test_it.py",
+        "import pytest\n@pytest.fixture\ndef leak():\n    yield\n    assert False\n"
+        "def test_passes(): pass\ndef test_fails(): assert False\ndef test_skips(): pytest.skip()\ndef test_leaks(leak): pass\n",
+    )
+    checkout.define(one="pytest = ['Tests/test_it.py']")
+    assert re.findall(r"^FAILED one: .*::(\w+)", checkout.run("--all", status=1), re.MULTILINE) == [
+        "test_fails",
+        "test_skips",
+        "test_leaks",
+    ]
+    assert "3 deselected" in checkout.run("--filter=passes")
+
+
+def test_the_tests_of_a_failed_build_have_failed(checkout: Checkout) -> None:
+    checkout.define(needs="broken", one="commands = { a = 'true' }")
+    assert re.search(r"Errors of one\nerror: does not compile(.|\n)*0 passed, 1 failed", checkout.run("--all", status=1))
+
+
+def test_consecutive_commits_run_the_fixed_tests_and_every_other_test_once(checkout: Checkout) -> None:
+    names = [f"M.Suite/test{number}()" for number in range(20)]
+    checkout.write("swift-tests", "\n".join(names))
+    for lab in ("first", "second", "third"):
+        checkout.write(f"labs/{lab}.yaml", "")
+    checkout.define(one="swift = ''\nseconds = 100", labs="each = 'labs/*.yaml'\ncommand = 'true {}'\nalways = ['first']")
+    seen = []
+    for _ in range(3):
+        seen += checkout.listed()
+        checkout.commit()
+    assert sorted(seen) == sorted([*names, "first", "first", "first", "second", "third"])
+    assert "Slice 2 of 3: " in (output := checkout.run())
+    assert "make test SLICE=2/3 SEED=400\n" in output
+    assert checkout.listed("--slice=2/3") == checkout.listed()
+
+
+def test_changed_files_choose_whole_tiers(checkout: Checkout) -> None:
+    checkout.write("Sources/B/Deep/moved", "text")
+    tiers = {name: f"commands = {{ {name} = 'true' }}" for name in "abc"}
+    folders = '"Sources/A" = ["a"]\n"Sources/B" = ["b"]\n"Sources/B/Deep" = ["c"]'
+    checkout.define(folders, "ready", unit="commands = { unit = 'true' }\nalways = true", **tiers)
+    checkout.git("tag", "base")
+    checkout.write("Sources/Another/file", "")
+    assert checkout.listed("--changed=base") == ["unit"]
+    checkout.write("Sources/A/né w", "")
+    assert checkout.listed("--changed=base") == ["unit", "a"]
+    checkout.git("mv", "Sources/B/Deep/moved", "Sources/A")
+    checkout.commit()
+    assert checkout.listed("--changed=base") == ["unit", "a", "c"]
+
+
+def test_only_the_times_of_passed_tests_are_recorded(checkout: Checkout) -> None:
+    checkout.write("Tests/durations.json", '{"one": {"renamed": 5}, "other": {"kept": 6}}')
+    checkout.define(one="commands = { good = 'true', bad = 'false' }", other="commands = { kept = 'true' }")
+    checkout.run("--tier=one", "--record", status=1)
+    times = json.loads((checkout.root / "Tests/durations.json").read_text())
+    assert (list(times["one"]), times["other"]) == (["good"], {"kept": 6})
+
+
+def test_an_interruption_waits_until_the_jobs_have_cleaned_up(checkout: Checkout) -> None:
+    checkout.define(one="""commands = { a = "trap 'sleep 1; touch cleaned; exit 1' TERM; sleep 600 & touch begun; wait" }""")
+    with subprocess.Popen([checkout.root / "scripts/test/run", "--all"]) as run:
+        eventually((checkout.root / "begun").exists)
+        os.kill(run.pid, signal.SIGTERM)
+        assert run.wait(300) == 130
+    assert (checkout.root / "cleaned").exists()

@@ -1,0 +1,92 @@
+"""Reads Tests/tiers.toml."""
+
+import re
+import tomllib
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from pathlib import Path, PurePosixPath
+
+#: More marks would make a habit of repeating tests.
+MOST_UNSTABLE = 5
+
+
+class UsageError(Exception):
+    """A mistake in the table or on the command line."""
+
+
+@dataclass(frozen=True, eq=False)
+class Tier:
+    """A group of tests with one environment. The table explains the fields."""
+
+    name: str
+    about: str
+    swift: str | None = None
+    parallel: bool = False
+    pytest: list[str] = field(default_factory=list)
+    arguments: list[str] = field(default_factory=list)
+    commands: dict[str, str] = field(default_factory=dict)
+    within: str = ""
+    needs: str = "test-build"
+    root: bool = True
+    load: int = 1
+    alone: bool = False
+    seconds: int = 10
+    always: bool | list[str] = False
+    unstable: dict[str, str] = field(default_factory=dict)
+
+    def always_runs(self, test: str) -> bool:
+        return self.always if isinstance(self.always, bool) else any(re.search(pattern, test) for pattern in self.always)
+
+
+@dataclass(frozen=True)
+class Table:
+    slices: int
+    folders: dict[str, list[str]]
+    tiers: dict[str, Tier]
+
+    @classmethod
+    def read(cls, root: Path) -> "Table":
+        document = tomllib.loads((root / "Tests/tiers.toml").read_text())
+        tiers = {}
+        for name, keys in document["tiers"].items():
+            if pattern := keys.pop("each", None):
+                names = sorted(file.stem for file in root.glob(pattern))
+                only, left_out, command = keys.pop("only", names), keys.pop("except", []), keys.pop("command")
+                keys["commands"] = {name: command.replace("{}", name) for name in only if name not in left_out}
+            try:
+                tiers[name] = Tier(name, **keys)
+            except TypeError as error:
+                raise UsageError(f"Tests/tiers.toml: the tier {name} has a wrong key: {error}") from error
+        table = cls(document["slices"], document["folders"], tiers)
+        table.check()
+        return table
+
+    def check(self) -> None:
+        self.named(name for names in self.folders.values() for name in names)
+        for tier in self.tiers.values():
+            if tier.unstable and tier.always is True:
+                raise UsageError(f"Tests/tiers.toml: tests of the tier {tier.name} are never repeated: find the cause of the failure")
+            if not all(reason.strip() for reason in tier.unstable.values()):
+                raise UsageError(f"Tests/tiers.toml: an unstable test of the tier {tier.name} has no reason: add it")
+        if sum(len(tier.unstable) for tier in self.tiers.values()) > MOST_UNSTABLE:
+            raise UsageError(f"Tests/tiers.toml: more than {MOST_UNSTABLE} tests are marked as unstable: find the cause of one")
+
+    def named(self, names: Iterable[str]) -> list[Tier]:
+        """Returns tiers in the table's order."""
+        wanted = set(names)
+        if unknown := wanted - self.tiers.keys():
+            tiers = "".join(f"\n  {tier.name:13}{tier.about}" for tier in self.tiers.values())
+            raise UsageError(f"there is no tier {', '.join(sorted(unknown))}. These are the tiers:{tiers}")
+        return [tier for tier in self.tiers.values() if tier.name in wanted]
+
+    def covering(self, file: str) -> list[str]:
+        """Returns the tiers of the longest path that contains a file."""
+        path = PurePosixPath(file)
+        return next((self.folders[str(folder)] for folder in (path, *path.parents) if str(folder) in self.folders), [])
+
+    def owner(self, swift_test: str) -> Tier:
+        """Returns the first tier that matches a Swift test."""
+        for tier in self.tiers.values():
+            if tier.swift is not None and re.search(tier.swift, swift_test):
+                return tier
+        raise UsageError(f"Tests/tiers.toml: no tier has the test {swift_test}: add it to one")

@@ -13,11 +13,11 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 120
     container:
-      image: swift:6.2-bookworm
+      image: swift:6.3-bookworm
       options: --privileged
     steps:
       - run: apt-get update && apt-get install --yes make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: make package
       - name: Check that the tag names the programs' version
@@ -25,7 +25,7 @@ jobs:
       - name: Name the archive after its processor
         if: runner.arch == 'ARM64'
         run: for file in .build-packages/*.tar.zst; do mv "$file" "${file%.tar.zst}.aarch64.tar.zst"; done
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages-${{ matrix.runner }}
           path: .build-packages/*
@@ -38,7 +38,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: packages-*
           merge-multiple: true

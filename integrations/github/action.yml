@@ -53,7 +53,7 @@ runs:
         lab run "$LAB" --artifacts "$folder" --junit "$folder/results.xml" "${options[@]}"
     - name: Upload the results
       if: always() && steps.run.outputs.folder
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.artifact || format('swarmlab-{0}-{1}', github.job, strategy.job-index) }}
         path: ${{ steps.run.outputs.folder }}

@@ -1,0 +1,45 @@
+# Runs all tests with new seeds, searches for defects, and measures the optimized programs with KVM.
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+jobs:
+  run:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {name: 'Tests, part 1', command: make test SLICE=1/4 SEED="$GITHUB_RUN_ID"}
+          - {name: 'Tests, part 2', command: make test SLICE=2/4 SEED="$GITHUB_RUN_ID"}
+          - {name: 'Tests, part 3', command: make test SLICE=3/4 SEED="$GITHUB_RUN_ID"}
+          - {name: 'Tests, part 4', command: make test SLICE=4/4 SEED="$GITHUB_RUN_ID"}
+          - name: Searches
+            command: |
+              SWARMLAB_FIRST_SEED="$GITHUB_RUN_ID" make simulate SEEDS=2000
+              make --keep-going robustness differences MINUTES=30
+          - name: Optimized build
+            configuration: release
+            command: |
+              make setup-tests images
+              scripts/test/labs tutorial-3-nodes
+              make --silent bench-machine | tee bench.log
+              grep '^|' bench.log >>"$GITHUB_STEP_SUMMARY"
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    container:
+      image: swift:6.3-bookworm
+      # As in ci.yml. A privileged container also has the runner's /dev/kvm.
+      options: --privileged --volume /var/tmp --volume /lib/modules:/lib/modules:ro
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
+      - uses: ./.github/actions/prepare
+        with:
+          configuration: ${{ matrix.configuration || 'debug' }}
+      - run: ${{ matrix.command }}
+        shell: bash

@@ -3,21 +3,19 @@
 import json
 import re
 import time
-import tomllib
 from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
-from pathlib import Path
+from dataclasses import dataclass, field, replace
 from typing import TypeVar
 
+from circumstances import Objects, of_objects, of_step, with_one_mistake
+from findings import MISSING, Difference
 from observation import Facts, Observation
-from steps import NAMES, WITH_LOCAL_NETWORK, Step
+from steps import WITH_LOCAL_NETWORK, Step
 from swarm import Result, Swarm, UnavailableError
 
 Answer = TypeVar("Answer")
-HERE = Path(__file__).resolve().parent
-DOCUMENT = HERE.parent.parent / "docs/swarmd/differences.md"
 # The seconds for which a difference has to last. Docker restarts a task after five.
 PATIENCE = 7
 # The seconds after which swarms are compared although they are not quiet.
@@ -27,45 +25,23 @@ WAITING_LIMIT = 200
 
 
 @dataclass(frozen=True)
-class Difference:
-    path: str
-    ours: str
-    dockers: str
+class Outcome:
+    """What the swarms show after a step."""
 
-    @property
-    def kind(self) -> str:
-        """The same for differences between other objects."""
-        return NAMES.sub(lambda name: name[0][0] + "*", self.path)
-
-    @property
-    def parts_swarms(self) -> bool:
-        """True if a command has had an effect on one swarm only, after which they have no reason to be alike."""
-        ours, dockers = ((text.startswith("0"), text.rpartition(" leaves ")[2]) for text in (self.ours, self.dockers))
-        return self.path.startswith("command") and ours != dockers
-
-    @property
-    def depends_on_tasks(self) -> bool:
-        return not re.match(r"(command|node|secret|config|swarm) |service \S+ (Previous)?Spec\.", self.path)
-
-    def __str__(self) -> str:
-        return f"{self.path}\n  swarmd: {self.ours}\n  Docker: {self.dockers}"
-
-
-def intended(key: str = "matches") -> list[re.Pattern[str]]:
-    """Returns the patterns that intended.toml has under a key. Each of its entries has to quote differences.md."""
-    document = DOCUMENT.read_text()
-    entries = tomllib.loads(HERE.joinpath("intended.toml").read_text())["difference"]
-    for entry in entries:
-        if entry["says"] not in document:
-            raise SystemExit(f'differences: intended.toml quotes "{entry["says"]}", which is not in {DOCUMENT}')
-    return [re.compile(pattern, re.DOTALL) for entry in entries for pattern in entry.get(key, [])]
+    step: Step
+    #: The facts of swarmd, and those of Docker.
+    facts: tuple[Facts, ...]
+    differences: list[Difference]
+    #: Empty if a swarm does not answer or its tasks keep failing. The facts then only say that.
+    observations: tuple[Observation, ...] = field(default=(), repr=False)
 
 
 class Comparison:
-    def __init__(self, ours: Swarm, dockers: Swarm, accepted: list[re.Pattern[str]]) -> None:
-        self.steps_run = 0
+    def __init__(self, ours: Swarm, dockers: Swarm, accepts: Callable[[Difference], bool]) -> None:
+        #: The outcome of each step of the latest run.
+        self.outcomes: list[Outcome] = []
+        self.accepts = accepts
         self._swarms = (ours, dockers)
-        self._accepted = accepted
 
     def run(self, steps: list[Step], known: set[str]) -> Iterator[tuple[int, Difference]]:
         """Yields each new kind of difference, with the number of steps that led to it.
@@ -73,37 +49,40 @@ class Comparison:
         Kinds in `known` are not reported, and the sequence goes on without waiting for them to end.
         """
         known = set(known)
+        self.outcomes = []
         self._both(Swarm.reset)
         before: tuple[Observation, ...] = ()
+        objects = Objects()
         forgotten: set[str] = set()
-        for count, step in enumerate(steps, 1):
-            self.steps_run += 1
-            since = time.time()
-            results = self._run(step)
-            after, differences = self._settle(step, results, before, since, known)
+        for count, drawn in enumerate(steps, 1):
+            step = with_one_mistake(drawn, objects)
+            outcome = self._take(step, before, objects, known)
+            self.outcomes.append(outcome)
+            after = outcome.observations
+            parted = [difference for difference in outcome.differences if difference.parts_swarms]
             tasks_differ = False
             if before and after:
                 forgotten = forgotten_tasks(before[1], after[1], forgotten)
                 misses_nodes = bool(forgotten) and before[1].nodes != after[1].nodes
                 has_fault = misses_nodes or misses_ports(before[1], after[1]) or replaces_needlessly(before[1], after[1])
                 tasks_differ = has_fault or shows_choice_of_nodes(before, after)
-            for difference in differences:
+            for difference in parted or outcome.differences:
                 if self._is_new(difference, known) and not (tasks_differ and difference.depends_on_tasks):
                     known.add(difference.kind)
                     yield count, difference
-            if tasks_differ or not after or (any(difference.parts_swarms for difference in differences) and not self._reunite(step)):
+            if tasks_differ or not after or (parted and not self._reunite(step)):
                 return
             # After an update that is stuck, chance decides what the next step finds.
             if not all(observation.is_quiet for observation in after):
                 return
             before = after
+            objects = after[1].objects.after(objects).without(step.containers if parted else set())
 
     def _reunite(self, step: Step) -> bool:
         """Removes the container of a step that has parted the swarms, so that the sequence can go on. Returns False for other steps."""
-        if not (containers := [name for name in step.names if name.startswith("c")]):
-            return False
-        self._run(Step(step.role, "docker rm -f", (), " ".join(containers)))
-        return True
+        if step.containers:
+            self._run(Step(step.role, "docker rm -f", (), " ".join(step.containers)))
+        return bool(step.containers)
 
     def _run(self, step: Step) -> tuple[Result, ...]:
         def run(swarm: Swarm) -> Result:
@@ -113,10 +92,10 @@ class Comparison:
 
         return self._both(run)
 
-    def _settle(
-        self, step: Step, results: tuple[Result, ...], before: tuple[Observation, ...], since: float, known: set[str]
-    ) -> tuple[tuple[Observation, ...], list[Difference]]:
-        """Waits until both swarms are quiet and alike, or have been different for long enough."""
+    def _take(self, step: Step, before: tuple[Observation, ...], objects: Objects, known: set[str]) -> Outcome:
+        """Runs a step. Then waits until both swarms are quiet and alike, or have been different for long enough."""
+        since = time.time()
+        results = self._run(step)
         start = changed = time.monotonic()
         patience = PATIENCE * self._swarms[0].slowness
         limit: float = LIMIT * self._swarms[0].slowness
@@ -129,7 +108,7 @@ class Comparison:
                 failures = [observation.failures(before[side].tasks if before else ()) for side, observation in enumerate(seen)]
                 if all(failures) or (any(failures) and now > start + limit):
                     # Such swarms never become quiet, and only the errors do not depend on the instant.
-                    return (), compare(*failures)
+                    return Outcome(step, tuple(failures), [explained(found, step, objects, seen) for found in compare(*failures)])
                 if any(failures):
                     continue
                 if any(observation.has_waiting_tasks for observation in seen):
@@ -143,22 +122,32 @@ class Comparison:
                     list(threads.map(Observation.probe, seen))
             except UnavailableError as error:
                 if now > start + limit:
-                    return (), [Difference("a swarm does not answer", str(error), "")]
+                    errors = tuple({"a swarm does not answer": {str(error)}} if swarm is error.swarm else {} for swarm in self._swarms)
+                    return Outcome(step, errors, compare(*errors))
                 continue
             for side, observation in enumerate(seen):
                 add_command(observation, step, results[side], before[side] if before else observation)
-            differences = compare(seen[0].facts, seen[1].facts)
-            passing = [found for found in differences if self._is_new(found, known) and not found.path.startswith("command")]
-            parted = [found for found in differences if found.parts_swarms]
-            if parted or not passing or now > min(changed + patience, start + limit):
-                return seen, parted or differences
+            differences = [explained(found, step, objects, seen) for found in compare(seen[0].facts, seen[1].facts)]
+            passing = [found for found in differences if self._is_new(found, known) and not found.is_final]
+            if any(found.parts_swarms for found in differences) or not passing or now > min(changed + patience, start + limit):
+                return Outcome(step, (seen[0].facts, seen[1].facts), differences, seen)
 
     def _is_new(self, difference: Difference, known: set[str]) -> bool:
-        return difference.kind not in known and not any(pattern.match(str(difference)) for pattern in self._accepted)
+        return difference.kind not in known and not self.accepts(difference)
 
     def _both(self, work: Callable[[Swarm], Answer]) -> tuple[Answer, ...]:
         with ThreadPoolExecutor(2) as threads:
             return tuple(threads.map(work, self._swarms))
+
+
+def explained(difference: Difference, step: Step, before: Objects, after: tuple[Observation, ...]) -> Difference:
+    """Returns a difference with its circumstances: for a command those that it has found, and otherwise the present ones."""
+    text = f"{difference.path} {difference.ours} {difference.dockers}"
+    if difference.is_final:
+        sentences = of_step(step, before) | of_objects(before, f"{text} {step.line}")
+    else:
+        sentences = of_objects(after[1].objects.after(before), text) | after[0].remarks.get(difference.path, set())
+    return replace(difference, circumstances=tuple(sorted(sentences)))
 
 
 def forgotten_tasks(before: Observation, after: Observation, known: set[str]) -> set[str]:
@@ -200,10 +189,12 @@ def add_command(after: Observation, step: Step, result: Result, before: Observat
     output = result.output.partition("[signal SIG")[0]
     # Lines of several objects or nodes come in any order.
     lines = sorted(filter(None, map(canonical, after.normalized(before.named(output)).splitlines())))
-    place = " beside stopped containers" if step.command.endswith("network connect") and after.has_stopped_containers(step.role) else ""
-    place += f" on the {step.role}" if step.command.endswith("network disconnect") else ""
-    place += " on an unavailable node" if after.availability.get(step.role) in ("pause", "drain") else ""
-    after.facts[f"command {verb[0] if verb else step.line}"] = {f"{result.status} {lines}{place} leaves {after.standalone}"}
+    command = verb[0] if verb else step.line
+    if command.startswith("docker network ls") and result.status == 0:
+        # Each network has its own reason to be in the list.
+        after.facts |= {f"listed by {command}: {row}": {str(count)} for row, count in Counter(lines).items()}
+        lines = []
+    after.facts[f"command {command}"] = {f"{result.status} {lines} leaves {after.standalone}"}
     if step.command.startswith("docker service") or "docker stack" in step.command or "engine/services/" in step.line:
         for service, count in Counter(name for task, name in after.tasks.items() if task not in before.tasks).items():
             after.facts[f"new {'oversized ' if service in after.oversized else ''}tasks {service}"] = {str(count)}
@@ -217,9 +208,10 @@ def canonical(line: str) -> str:
         return line.strip()
 
 
-def compare(ours: Facts, dockers: Facts) -> list[Difference]:
-    def text(facts: Facts, path: str) -> str:
-        return " | ".join(sorted(facts.get(path, ["-"])))
+def shown(facts: Facts, path: str) -> str:
+    return " | ".join(sorted(facts.get(path, [MISSING])))
 
+
+def compare(ours: Facts, dockers: Facts) -> list[Difference]:
     paths = sorted({*ours, *dockers})
-    return [Difference(path, text(ours, path), text(dockers, path)) for path in paths if ours.get(path) != dockers.get(path)]
+    return [Difference(path, shown(ours, path), shown(dockers, path)) for path in paths if ours.get(path) != dockers.get(path)]

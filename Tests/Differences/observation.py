@@ -2,14 +2,16 @@
 
 import ipaddress
 import json
+import math
 import re
 import time
 from collections import Counter, defaultdict
-from collections.abc import Container
+from collections.abc import Container, Iterable, Iterator
 from datetime import datetime
 from typing import Any
 from urllib.parse import quote
 
+from circumstances import Objects, owner
 from probes import Inside, accepts
 from swarm import ROLES, Swarm, UnavailableError, VirtualSwarm
 
@@ -17,7 +19,6 @@ from swarm import ROLES, Swarm, UnavailableError, VirtualSwarm
 Facts = dict[str, set[str]]
 
 TIMES = {"CreatedAt", "UpdatedAt", "Created", "StartedAt", "CompletedAt", "LastExecution", "Timestamp"}
-LOCAL_DRIVERS = {"bridge", "macvlan", "ipvlan"}
 SETTLED = {"pending", "running", "complete", "shutdown", "failed", "rejected", "orphaned"}
 ANONYMOUS = [
     (re.compile(r"\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b|\b0x[0-9a-f]+\b"), "<hex>"),
@@ -29,8 +30,8 @@ ANONYMOUS = [
     (re.compile(r"\b300\d\d\b"), "<port>"),
     # Each engine goes round its pools for local networks.
     (re.compile(r"\b(?:172|192\.168)(?:\.\d+){2,3}(?:/\d+)?"), "<address>"),
-    # Steps choose addresses that end in 50 or 60, and the swarm all others.
-    (re.compile(r"\b10\.\d+\.\d+\.\d+\b(?<!\.50)(?<!\.60)"), "<address>"),
+    # Steps choose addresses that end in 50 or 60, and the DNS server 10.77.0.1. The swarm chooses all others.
+    (re.compile(r"\b10\.\d+\.\d+\.\d+\b(?<!\.50)(?<!\.60)(?<!10\.77\.0\.1)"), "<address>"),
 ]
 # Docker lists the users of a secret or config in the order of their IDs.
 USERS = re.compile(r"(?<=in use by the following services: )[\w, ]+")
@@ -41,6 +42,8 @@ class Observation:
 
     def __init__(self, swarm: Swarm, since: float) -> None:
         self.facts: Facts = defaultdict(set)
+        #: Sentences about the facts at a path that depend on the choice of nodes. They are not compared.
+        self.remarks: Facts = defaultdict(set)
         self._swarm = swarm
         self._services = swarm.get("manager", "/services?status=true")
         self._tasks = [task for task in swarm.get("manager", "/tasks") if task.get("ServiceID")]
@@ -67,6 +70,9 @@ class Observation:
                 self._add(f"{kind} {item['Spec']['Name']}", item["Spec"])
         spec = swarm.get("manager", "/swarm")["Spec"]
         self._add("swarm", spec)
+        self.objects = Objects(
+            self._services, self._tasks, self._networks, others["secret"], others["config"], others["node"], self._containers, spec["Raft"]
+        )
         self._add_services(history=spec["Orchestration"].get("TaskHistoryRetentionLimit", 0))
         self._add_networks()
         self._add_containers()
@@ -137,9 +143,6 @@ class Observation:
         waiting = (task for task in self._tasks if task.get("NodeID") and "insufficient resources" in task["Status"].get("Err", ""))
         return {self._names.get(task["ServiceID"], "") for task in waiting}
 
-    def has_stopped_containers(self, role: str) -> bool:
-        return any(place == role and not container["State"]["Running"] for place, container in self._containers)
-
     def services_on(self, role: str) -> Counter[str]:
         """Returns the number of each service's running tasks on a node."""
         running = (owner(container) for place, container in self._containers if place == role and container["State"]["Running"])
@@ -182,28 +185,32 @@ class Observation:
             endpoint = service["Endpoint"] | {"VirtualIPs": [place for place in places if "Addr" in place]}
             for key, spec in ((key, service.get(key, {})) for key in ("Spec", "PreviousSpec")):
                 if spec.get("TaskTemplate", {}).get("Networks"):
-                    self._add(f"service {name} {key}.ignored Networks", spec.pop("Networks", None))
+                    self._add(f"service {name} {key}.ignored Networks", bool(spec.pop("Networks", None)))
             self._add(f"service {name}", service | {"Endpoint": None})
             self._add(f"service {name} {'' if endpoint['VirtualIPs'] or endpoint.get('Ports') else 'empty '}Endpoint", endpoint, ".")
-            self._add(f"service {name} VirtualIPs without address", [place["NetworkID"] for place in places if "Addr" not in place])
+            for place in places:
+                self._add(f"service {name} VirtualIPs without address in {self.normalized(place['NetworkID'])}", "Addr" not in place)
             tasks = [task for task in self._tasks if task["ServiceID"] == service["ID"]]
             current = [task for task in tasks if task["DesiredState"] in ("running", "complete")]
+            surplus = beyond(max(history, 1), current, "complete") if history >= 0 else []
+            self._add(f"completed tasks beyond the history limit {name}", bool(surplus))
             if "GlobalJob" in service["Spec"]["Mode"]:
                 latest = [task for task in current if task["JobIteration"] == service["JobStatus"]["JobIteration"]]
-                self._add(f"former runs of the global job {name}", len(current) - len(latest))
+                self._add(
+                    f"former runs of the global job {name}", sorted({task["Status"]["State"] for task in current if task not in latest})
+                )
                 current = latest
             replaced = beyond(1, current, "pending")
-            self._add(f"replaced pending tasks {name}", len(replaced))
-            surplus = beyond(max(history, 1), current, "complete") if history >= 0 else []
-            self._add(f"completed tasks beyond the history limit {name}", len(surplus))
+            self._add(f"replaced pending tasks {name}", bool(replaced))
             current = [task for task in current if task not in replaced + surplus]
             self._add(f"tasks {name}", Counter(task["Status"]["State"] for task in current))
-            origin = " with the deprecated field" if service["Spec"].get("Networks") else ""
             for task in current:
                 status = {key: task["Status"].get(key) for key in ("Message", "Err", "PortStatus")}
                 networks = [place["Network"]["ID"] for place in task.get("NetworksAttachments", [])]
                 self._add(f"task {name}", {"Spec": task["Spec"] | {"Networks": None}, "Status": status})
-                self._add(f"task {name}{origin} Spec.Networks", task["Spec"].get("Networks"))
+                own = task["Spec"].get("Networks")
+                is_copy = own and own == service["Spec"].get("Networks")
+                self._add(f"task {name} Spec.Networks", "<the service's deprecated field>" if is_copy else own)
                 self._add(f"task {name} {task['Status']['State']} Networks", sorted(map(self.normalized, networks)))
 
     def _add_networks(self) -> None:
@@ -212,6 +219,7 @@ class Observation:
         # The swarm networks of a worker depend on the choice of nodes.
         local = self._swarm.get("worker", "/networks?filters=" + quote('{"scope":["local"]}'))
         self._add("worker networks", sorted(network["Name"] for network in local))
+        self._local_networks = {"manager": self._networks, "worker": local}
 
     def _add_containers(self) -> None:
         for _, container in self._containers:
@@ -219,7 +227,7 @@ class Observation:
             if not self.is_quiet:
                 # The name contains the slot, and Docker updates slots in random order.
                 container["Config"]["Labels"].pop("com.docker.swarm.task.name", None)
-            self._add(f"container {name}", {key: container[key] for key in ("Config", "HostConfig", "Mounts")})
+            self._add(f"container {name}", self._settings(container))
             self._add(f"container {name} Running", container["State"]["Running"])
             for network, endpoint in container["NetworkSettings"]["Networks"].items():
                 # Only a running container is sure to be in the network that has this ID now.
@@ -228,6 +236,22 @@ class Observation:
                 # The engines' pools have subnets of two sizes.
                 keys += ["IPPrefixLen"] if keys and self._is_overlay(network) else []
                 self._add(f"container {name} Networks.{network}", {"Listed": True} | {key: endpoint[key] for key in keys}, ".")
+
+    def _settings(self, container: Any) -> dict[str, Any]:
+        """Returns the settings of a container. Placeholders stand for those that swarmd adds, but only if their values are right."""
+        config, host = dict(container["Config"]), dict(container["HostConfig"])
+        networks = container["NetworkSettings"]["Networks"]
+        overlays = [endpoint for network, endpoint in networks.items() if self._is_overlay(network)]
+        if host["Dns"] in ([endpoint["Gateway"]] for endpoint in overlays):
+            host["Dns"] = "<the node in an overlay network>"
+        if task := next((task for task in self._tasks if task["ID"] == config["Labels"].get("com.docker.swarm.task.id")), None):
+            grace = task["Spec"]["ContainerSpec"].get("StopGracePeriod")
+            if "StopTimeout" in config:
+                is_right = grace is not None and config["StopTimeout"] == math.ceil(grace / 10**9)
+                config["StopTimeout"] = "<the grace period>" if is_right else f"{config['StopTimeout']} s"
+            if host["NetworkMode"] in [place["Network"]["ID"] for place in task.get("NetworksAttachments", [])]:
+                host["NetworkMode"] = "<a network of the task>"
+        return {"Config": config, "HostConfig": host, "Mounts": container["Mounts"]}
 
     def _add_events(self, since: float) -> None:
         for event in self._swarm.get("manager", f"/events?since={since:.6f}&until={time.time():.6f}"):
@@ -281,32 +305,73 @@ class Observation:
             inside = Inside(self._swarm.root(role) / "proc" / str(container["State"]["Pid"]))
             networks = container["NetworkSettings"]["Networks"]
             try:
-                self._add_files(name, inside, set(networks))
+                self._add_files(name, inside, container)
                 if "host" in networks:
                     continue
-                for destination, mtu in inside.routes():
-                    self._add(f"inside {name} route to {self._network_of(destination)}", f"MTU {mtu}")
+                self._add_routes(name, inside, role, networks)
                 if not any(self._is_overlay(network) and network != "ingress" for network in networks):
                     continue
                 for asked, addresses in inside.resolve(names).items():
                     self._add(f"inside {name} resolves {asked}", sorted((owners | virtual).get(a, "other") for a in addresses))
+                    if set(addresses) in self._namesakes(asked, role, networks):
+                        self.remarks[f"inside {name} resolves {asked}"].add("swarmd answers with the containers on the asking node")
                 # Docker also keeps a task from its own address in the ingress network.
                 others = owners.keys() - {networks.get("ingress", {}).get("IPAddress")}
                 self._add(f"inside {name} reaches", sorted({owners[address] for address in inside.reaches(others)}))
             except OSError as error:
-                raise UnavailableError(f"container {name}: {error}") from error
+                raise UnavailableError(self._swarm, f"container {name}: {error}") from error
 
-    def _add_files(self, name: str, inside: Inside, networks: set[str]) -> None:
-        is_known_in_ingress = networks == {"ingress"} or ("ingress" in networks and bool(LOCAL_DRIVERS & set(map(self._driver, networks))))
-        is_partly_internal = len(set(map(self._is_internal, networks))) > 1
-        remark = " known in ingress" if is_known_in_ingress else " partly internal" if is_partly_internal else ""
+    def _namesakes(self, name: str, role: str, networks: Iterable[str]) -> Iterator[set[str]]:
+        """Yields for each network the addresses of a node's containers that have a name."""
+        for network in networks:
+            local = [found for place, found in self._containers if place == role and found["State"]["Running"]]
+            endpoints = [found["NetworkSettings"]["Networks"].get(network, {}) for found in local]
+            if addresses := {endpoint["IPAddress"] for endpoint in endpoints if name in (endpoint.get("DNSNames") or [])}:
+                yield addresses
+
+    def _add_routes(self, name: str, inside: Inside, role: str, networks: dict[str, Any]) -> None:
+        subnets = {network: f"{place['IPAddress']}/{place['IPPrefixLen']}" for network, place in networks.items() if place["IPAddress"]}
+        for network in self._local_networks[role]:
+            if network["Name"] == "docker_gwbridge" and network["IPAM"]["Config"]:
+                subnets["docker_gwbridge"] = network["IPAM"]["Config"][0]["Subnet"]
+
+        def network_of(address: str) -> str:
+            found = (key for key, subnet in subnets.items() if ipaddress.ip_address(address) in ipaddress.ip_network(subnet, False))
+            return next(found, "another network")
+
+        for destination, gateway, mtu in inside.routes():
+            if destination != "0.0.0.0":
+                self._add(f"inside {name} route to {network_of(destination)}", f"MTU {mtu}")
+            elif self._is_overlay(way := network_of(gateway)):
+                # The route to that network has the MTU.
+                self._add(f"inside {name} route to default", f"via an {'internal ' if self._is_internal(way) else ''}overlay network")
+            else:
+                self._add(f"inside {name} route to default", f"via {way}, MTU {mtu}")
+
+    def _add_files(self, name: str, inside: Inside, container: Any) -> None:
         self._add(f"inside {name} environment", inside.environment())
         for mount in inside.mounts():
             path, mode = mount.split()
             self._add(f"inside {name} mount {path}", mode)
             if path.startswith(("/run/secrets/", "/k", "/etc/k", "/etc/resolv", "/etc/hosts")):
-                place = remark if path == "/etc/hosts" else ""
-                self._add(f"inside {name}{place} file {path}", inside.file(path))
+                status, lines = inside.file(path)
+                if path == "/etc/hosts" and "host" not in container["NetworkSettings"]["Networks"]:
+                    lines = list(self._split_hosts(name, lines, container))
+                self._add(f"inside {name} file {path}", f"{status} {lines}")
+
+    def _split_hosts(self, name: str, lines: list[str], container: Any) -> Iterator[str]:
+        """Yields the lines of /etc/hosts. Those with the container's address in `ingress`, or with a former one, become facts."""
+        networks = {endpoint["IPAddress"]: network for network, endpoint in container["NetworkSettings"]["Networks"].items()}
+        for line in lines:
+            address, *names = line.split()
+            if container["Config"]["Hostname"] not in names:
+                yield line
+            elif (network := networks.pop(address, None)) is None:
+                self._add(f"inside {name} has a former address in /etc/hosts", True)
+            elif network == "ingress":
+                self._add(f"inside {name} has its address in ingress in /etc/hosts", " ".join(names))
+            else:
+                yield line
 
     def _driver(self, name: str) -> str:
         """Returns the driver of a swarm network, and nothing for other networks."""
@@ -317,13 +382,6 @@ class Observation:
 
     def _is_overlay(self, name: str) -> bool:
         return self._driver(name) == "overlay"
-
-    def _network_of(self, destination: str) -> str:
-        for network in self._networks:
-            for pool in network["IPAM"]["Config"] or []:
-                if network["Driver"] == "overlay" and ipaddress.ip_address(destination) in ipaddress.ip_network(pool["Subnet"], False):
-                    return str(network["Name"])
-        return "default" if destination == "0.0.0.0" else "a local network"
 
 
 def slot(task: Any) -> str:
@@ -337,8 +395,3 @@ def beyond(count: int, tasks: list[Any], state: str) -> list[Any]:
     for task in sorted(tasks, key=lambda task: datetime.fromisoformat(task["CreatedAt"])):
         slots[slot(task)].append(task)
     return [task for members in slots.values() for task in members[:-count] if task["Status"]["State"] == state]
-
-
-def owner(container: Any) -> str:
-    """Returns the name of a task's service, or of a standalone container."""
-    return str(container["Config"]["Labels"].get("com.docker.swarm.service.name") or container["Name"].lstrip("/"))

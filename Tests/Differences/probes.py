@@ -30,19 +30,20 @@ class Inside:
         rows = [line.split() for line in self._process.joinpath("mountinfo").read_text().splitlines()]
         return sorted(f"{row[4]} {row[5][:2]}" for row in rows if not row[4].startswith(("/proc", "/sys", "/dev")))
 
-    def file(self, path: str) -> str:
-        """Returns the mode, the owner and the lines of a file, without comments."""
+    def file(self, path: str) -> tuple[str, list[str]]:
+        """Returns the mode and the owner of a file, and its lines without comments."""
         file = self._process / "root" / path.lstrip("/")
         status = file.stat()
         lines = [" ".join(line.split()) for line in file.read_text().splitlines() if line and not line.startswith("#")]
-        return f"{status.st_mode:o} {status.st_uid}:{status.st_gid} {lines}"
+        return f"{status.st_mode:o} {status.st_uid}:{status.st_gid}", lines
 
-    def routes(self) -> list[tuple[str, int]]:
-        """Returns the destination of each route, and the MTU of its interface."""
+    def routes(self) -> list[tuple[str, str, int]]:
+        """Returns the destination and the gateway of each route, and the MTU of its interface."""
         routes = []
         for row in [line.split() for line in self._process.joinpath("net/route").read_text().splitlines()[1:]]:
             mtu = int(self._process.joinpath("root/sys/class/net", row[0], "mtu").read_text())
-            routes.append((socket.inet_ntoa(struct.pack("=I", int(row[1], 16))), mtu))
+            destination, gateway = (socket.inet_ntoa(struct.pack("=I", int(field, 16))) for field in row[1:3])
+            routes.append((destination, gateway, mtu))
         return routes
 
     def resolve(self, names: Iterable[str]) -> dict[str, list[str]]:

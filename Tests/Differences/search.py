@@ -13,7 +13,8 @@ from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from comparison import Comparison, Difference, intended
+from comparison import Comparison
+from findings import Difference, Intended, ListError
 from options import Options
 from specification import Specification
 from steps import Step, Typist
@@ -46,7 +47,7 @@ def shrunk(comparison: Comparison, steps: list[Step], difference: Difference, kn
         tried.append(candidate)
         found = comparison.run(candidate, known - {difference.kind})
         if count := next((count for count, other in found if other.kind == difference.kind), 0):
-            steps = candidate[:count]
+            steps = [outcome.step for outcome in comparison.outcomes[:count]]
             tried.append(steps)
     return steps
 
@@ -69,12 +70,14 @@ def main() -> int:
     parser.add_argument("--control", action="store_true", help="compare Docker with itself: every finding is a defect of this search")
     parser.add_argument("--machines", action="store_true", help="use virtual machines, and compare published ports and virtual addresses")
     arguments = parser.parse_args()
-    accepted = [] if arguments.control else intended()
-    avoided = intended("avoids")
+    try:
+        intended = Intended.load()
+    except ListError as error:
+        raise SystemExit(f"differences: {error}") from error
     kind = VirtualSwarm if arguments.machines else Swarm
     with ThreadPoolExecutor(2) as threads:
         ours, dockers = threads.map(lambda first: kind(first, uses_engine=first == 3 or arguments.control), (1, 3))
-    comparison = Comparison(ours, dockers, accepted)
+    comparison = Comparison(ours, dockers, lambda difference: not arguments.control and intended.accepts(difference))
     options = Options(lambda command: dockers.require("manager", f"docker {command} --help"))
     specification = Specification(arguments.specification)
 
@@ -85,11 +88,13 @@ def main() -> int:
     sequences = steps_run = unsteady = 0
     for seed in seeds:
         drawn = Typist(seed, options, specification).sequence(arguments.length)
-        steps = [step.avoiding(avoided) for step in drawn]
-        start, comparison.steps_run = time.monotonic(), 0
+        steps = [step.avoiding(intended.avoided) for step in drawn]
+        start = time.monotonic()
         seen = list(comparison.run(steps, known))
-        sequences, steps_run = sequences + 1, steps_run + comparison.steps_run
-        print(f"seed {seed}: {comparison.steps_run} steps in {time.monotonic() - start:.0f} s, {len(seen)} new differences")
+        taken = [outcome.step for outcome in comparison.outcomes]
+        steps[: len(taken)] = taken
+        sequences, steps_run = sequences + 1, steps_run + len(taken)
+        print(f"seed {seed}: {len(taken)} steps in {time.monotonic() - start:.0f} s, {len(seen)} new differences")
         findings = repeated(comparison, steps, seen, known)
         for count, group in itertools.groupby((once for once in seen if once not in findings), key=lambda finding: finding[0]):
             print(f"Not again in a second run, after {steps[count - 1]}", *(difference for _, difference in group), sep="\n")

@@ -36,6 +36,10 @@ class Step:
     def names(self) -> set[str]:
         return set(NAMES.findall(self.line))
 
+    @property
+    def containers(self) -> set[str]:
+        return {name for name in self.names if name.startswith("c")}
+
     def without(self, option: str) -> "Step":
         return replace(self, options=tuple(other for other in self.options if other != option))
 

@@ -34,6 +34,10 @@ AWAIT_NETWORKS = "until docker network inspect docker_gwbridge; do sleep 0.2; do
 class UnavailableError(Exception):
     """A node does not answer, or an object has just disappeared."""
 
+    def __init__(self, swarm: "Swarm", reason: str) -> None:
+        super().__init__(reason)
+        self.swarm = swarm
+
 
 @dataclass(frozen=True)
 class Result:
@@ -92,9 +96,9 @@ class Swarm:
                 response = connection.getresponse()
                 body = response.read()
         except (OSError, http.client.HTTPException) as error:
-            raise UnavailableError(f"{role}: GET {path}: {error}") from error
+            raise UnavailableError(self, f"{role}: GET {path}: {error}") from error
         if response.status != 200:
-            raise UnavailableError(f"{role}: GET {path}: {body.decode().strip()}")
+            raise UnavailableError(self, f"{role}: GET {path}: {body.decode().strip()}")
         return [json.loads(line) for line in body.splitlines()] if path.startswith("/events") else json.loads(body)
 
     def reset(self) -> None:

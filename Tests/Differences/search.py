@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Searches for differences between swarmd and Docker's Swarm mode. Run it with `make differences`.
 
-Exit status 1 if it finds one that is not in intended.toml.
+Exit status 1 if it finds one that is not in intended.toml, unless a second run shows that only Docker's side is unsteady.
 """
 
 import argparse
@@ -9,11 +9,11 @@ import itertools
 import random
 import sys
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from comparison import Comparison
+from comparison import Comparison, Outcome, shown
 from findings import Difference, Intended, ListError
 from options import Options
 from specification import Specification
@@ -52,10 +52,30 @@ def shrunk(comparison: Comparison, steps: list[Step], difference: Difference, kn
     return steps
 
 
-def repeated(comparison: Comparison, steps: list[Step], findings: list[Finding], known: set[str]) -> list[Finding]:
-    """Returns the findings that a second run has, too. Docker's gossip and the order of events differ from run to run."""
-    again = {difference.kind for _, difference in comparison.run(steps[: findings[-1][0]], known)} if findings else set()
-    return [(count, difference) for count, difference in findings if difference.kind in again]
+def is_dockers_race(finding: Finding, other_run: list[Outcome], accepts: Callable[[Difference], bool]) -> bool:
+    """Returns True if swarmd shows the same in another run, and Docker then agrees with it. Docker's gossip is late on a busy host."""
+    count, difference = finding
+    if count > len(other_run):
+        return False
+    outcome = other_run[count - 1]
+    ours, dockers = (shown(facts, difference.path) for facts in outcome.facts)
+    was_observed = bool(outcome.observations) or any(difference.path in facts for facts in outcome.facts)
+    remains = any(other.path == difference.path and not accepts(other) for other in outcome.differences)
+    return was_observed and ours == difference.ours and dockers != difference.dockers and not remains
+
+
+def confirmed(comparison: Comparison, steps: list[Step], first: list[Finding], known: set[str]) -> list[Finding]:
+    """Runs a sequence again. Returns the findings of both runs, one of each kind, without Docker's races. It prints those."""
+    first_run = comparison.outcomes
+    second = list(comparison.run(steps, known))
+    findings: dict[str, Finding] = {}
+    for found, other_run in ((first, comparison.outcomes), (second, first_run)):
+        for count, difference in found:
+            if is_dockers_race((count, difference), other_run, comparison.accepts):
+                print(f"Only Docker's side differs between two runs, after {steps[count - 1]}", difference, sep="\n")
+            else:
+                findings.setdefault(difference.kind, (count, difference))
+    return sorted(findings.values(), key=lambda finding: finding[0])
 
 
 def main() -> int:
@@ -95,10 +115,8 @@ def main() -> int:
         steps[: len(taken)] = taken
         sequences, steps_run = sequences + 1, steps_run + len(taken)
         print(f"seed {seed}: {len(taken)} steps in {time.monotonic() - start:.0f} s, {len(seen)} new differences")
-        findings = repeated(comparison, steps, seen, known)
-        for count, group in itertools.groupby((once for once in seen if once not in findings), key=lambda finding: finding[0]):
-            print(f"Not again in a second run, after {steps[count - 1]}", *(difference for _, difference in group), sep="\n")
-        unsteady += len(findings) < len(seen)
+        findings = confirmed(comparison, steps, seen, known) if seen else []
+        unsteady += any(finding not in findings for finding in seen)
         known |= {difference.kind for _, difference in findings}
         for count, group in itertools.groupby(findings, key=lambda finding: finding[0]):
             differences = [difference for _, difference in group]
@@ -106,7 +124,7 @@ def main() -> int:
             print("", *script, "", *differences, "", sep="\n")
         sys.stdout.flush()
     print(f"{sequences} sequences, {steps_run} steps, {len(known)} kinds of differences that are not intended")
-    print(f"{unsteady} sequences with a difference in only one of two runs")
+    print(f"{unsteady} sequences in which only Docker's side differs between two runs")
     return 1 if known else 0
 
 

@@ -1,0 +1,96 @@
+"""Which findings fail the search, and which steps it runs. These tests need no machines."""
+
+from collections.abc import Iterator
+from typing import cast
+
+import pytest
+from circumstances import Objects, of_objects, of_step, with_one_mistake
+from comparison import Comparison, Outcome, compare
+from findings import MISSING
+from observation import Observation
+from search import Finding, confirmed
+from steps import WITH_LOCAL_NETWORK, Step, creation
+
+STEP = Step("manager", "docker service create --name s1")
+PATH = "inside s1 resolves s1"
+#: The values of swarmd and Docker at `PATH` after each step of a run. None stands for a step after which tasks keep failing.
+Run = list[tuple[str, str] | None]
+
+
+class Replay(Comparison):
+    """Shows given values instead of running steps."""
+
+    def __init__(self, *runs: Run) -> None:
+        self.accepts = lambda difference: difference.dockers == "intended"
+        self._runs = iter(runs)
+
+    def run(self, steps: list[Step], known: set[str]) -> Iterator[Finding]:
+        self.outcomes = []
+        for values in next(self._runs):
+            facts = tuple({} if value == MISSING else {PATH: {value}} for value in values or (MISSING, MISSING))
+            self.outcomes.append(Outcome(STEP, facts, compare(*facts), (cast(Observation, None),) if values else ()))
+        findings = [(count, found) for count, outcome in enumerate(self.outcomes, 1) for found in outcome.differences]
+        yield from [finding for finding in findings if not self.accepts(finding[1])][:1]
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "fails"),
+    [
+        pytest.param([("a", "b")], [("a", "b")], True, id="both are steady"),
+        pytest.param([("a", "-")], [("a", "a")], False, id="Docker is unsteady"),
+        pytest.param([("-", "b")], [("-", "-")], False, id="Docker has a surplus once"),
+        pytest.param([("a", "-")], [("a", "intended")], False, id="Docker differs as intended in the second run"),
+        pytest.param([("-", "a")], [("a", "a")], True, id="swarmd is unsteady"),
+        pytest.param([("a", "-")], [("-", "-")], True, id="swarmd has a surplus once"),
+        pytest.param([("a", "b")], [("c", "c")], True, id="both are unsteady"),
+        pytest.param([("a", "b")], [("a", "c")], True, id="Docker never agrees"),
+        pytest.param([("a", "a"), ("a", "-")], [("a", "a")], True, id="the second run ends early"),
+        pytest.param([("-", "b")], [None], True, id="the second run does not see the path"),
+        pytest.param([("a", "-"), ("a", "a")], [("a", "a"), ("-", "a")], True, id="swarmd fails only in the second run"),
+        pytest.param([("a", "-"), ("b", "a")], [("a", "a"), ("b", "a")], True, id="a race comes before a defect of its kind"),
+    ],
+)
+def test_only_dockers_races_pass(first: Run, second: Run, fails: bool) -> None:
+    replay, steps = Replay(first, second), [STEP] * len(first)
+    assert bool(confirmed(replay, steps, list(replay.run(steps, set())), set())) == fails
+
+
+NETWORK = {"Id": "1", "Name": "n1", "Scope": "swarm", "Driver": "overlay", "Attachable": True, "Internal": False}
+OBJECTS = Objects(networks=[NETWORK | {"IPAM": {"Config": [{"Subnet": "10.9.1.0/24"}]}}], secrets=[{"ID": "2", "Spec": {"Name": "x1"}}])
+
+
+@pytest.mark.parametrize(
+    ("line", "reasons"),
+    [
+        ("docker network create --subnet '10.9.1.1/24' n2", ["a subnet that overlaps n1"]),
+        ("docker network create --subnet 10.9.2.0/24 n2", []),
+        ("docker run --name c1 --network n1 --ip 10.9.2.50", ["10.9.2.50, which is outside n1"]),
+        ("docker run --name c1 --network n1 --ip 10.9.1.50", []),
+    ],
+)
+def test_only_real_mistakes_are_circumstances(line: str, reasons: list[str]) -> None:
+    assert [sentence.partition("asks for ")[2] for sentence in of_step(Step("manager", line), OBJECTS) if "asks" in sentence] == reasons
+
+
+@pytest.mark.parametrize(("secret", "reasons"), [("2", []), ("3", ["s1 had the removed secret x1"])])
+def test_only_a_removed_secret_excuses_a_refused_rollback(secret: str, reasons: list[str]) -> None:
+    previous = {"TaskTemplate": {"ContainerSpec": {"Secrets": [{"SecretID": secret, "SecretName": "x1"}]}}}
+    service = {"ID": "4", "Spec": {"Name": "s1", "Mode": {}, "TaskTemplate": {}}, "PreviousSpec": previous, "Endpoint": {}}
+    sentences = of_objects(Objects(services=[service], secrets=OBJECTS.secrets), "s1")
+    assert [sentence for sentence in sentences if " had " in sentence] == reasons
+
+
+@pytest.mark.parametrize(
+    ("step", "kept"),
+    [
+        (Step("manager", "docker secret create", ("--label a",), "x1 -"), []),
+        (Step("manager", "docker secret create", ("--label a",), "x2 -"), [0]),
+        (Step("manager", "docker network create", ("--internal", "--subnet 10.9.1.0/24"), "n2"), [1]),
+        (Step("manager", "docker network create", ("--internal", "--subnet 10.9.2.0/24"), "n2"), [0, 1]),
+        (Step("manager", f"{WITH_LOCAL_NETWORK}docker run --name c3 --network n1", ("--dns 10.77.0.1",)), [0]),
+        (creation("service", {"Name": "s1"}, (".Labels = {}", '.Networks[0].Target = "n2"')), [1]),
+        (creation("service", {"Name": "s1"}, (".Labels = {}", '.Networks[0].Target = "n1"')), [0, 1]),
+    ],
+)
+def test_a_mistake_comes_alone(step: Step, kept: list[int]) -> None:
+    assert with_one_mistake(step, OBJECTS).options == tuple(step.options[index] for index in kept)

@@ -101,10 +101,10 @@ install: ## install the built programs and labs: PREFIX=/usr/local
 TIER =
 FILTER =
 SLICE =
-SEED =
 LIST =
 RECORD =
 BASE = origin/main
+SEED ?=
 # The orchestrators of the tier node. ORCHESTRATORS=engine verifies the tests themselves against Docker's Swarm mode.
 export ORCHESTRATORS ?= swarmd
 

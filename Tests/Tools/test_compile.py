@@ -14,7 +14,7 @@ SWIFT = """#!/bin/bash
 [[ $1 != --version ]] || exec echo "Swift version ${VERSION:-1}"
 mkdir -p .build/debug
 [[ -z $OFFLINE ]] || { echo 'error: cannot fetch'; exit 1; }
-[[ -e .build/dependency ]] || { echo '[1/3] Compiling Dependency File.swift'; echo whole >.build/dependency; }
+[[ -e .build/dependency ]] || { echo '[1/3] Compiling Dependency File.swift'; echo '[1/3] Compiling CLibrary file.c'; echo whole >.build/dependency; }
 [[ $(<.build/dependency) == whole ]] || { echo "$PWD/Sources/a.swift:1:8: error: malformed compiled module"; exit 1; }
 for file in Sources/*; do
     [[ $(<"$file") != mistake ]] || { echo "$PWD/$file:1:1: error: mistake"; exit 1; }
@@ -33,7 +33,7 @@ def two_clones(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     Path("swift").write_text(SWIFT)
     Path("swift").chmod(0o755)
     sh("mkdir -p one/Sources && touch one/Package.swift && echo a >one/Sources/a.swift && echo b >one/Sources/b.swift")
-    assert "Compiling Dependency" in build("one")
+    assert build("one").splitlines() == ["[1] Compiling Dependency", "[2] Compiling a.swift", "[3] Compiling b.swift"]
     shutil.copytree("one/Sources", "two/Sources", copy_function=shutil.copy)
 
 

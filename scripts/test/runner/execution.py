@@ -52,7 +52,7 @@ class Executor:
         self.starting = threading.Lock()
         self.preparing = threading.Lock()
         #: The status and output of each make target that a tier has needed.
-        self.prepared: dict[str, tuple[bool, list[str]]] = {}
+        self.prepared: dict[str, tuple[bool, list[str]]] = {"": (True, [])}
 
     def load(self, job: Job) -> int:
         return self.capacity if job.tier.alone else job.tier.load

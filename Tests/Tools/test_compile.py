@@ -54,6 +54,12 @@ def test_a_removed_file_is_not_compiled() -> None:
     assert sh("cat one/out/app") == "a"
 
 
+def test_an_embedded_python_program_is_a_source() -> None:
+    Path("one/Sources/c.py").write_text("c")
+    build("one")
+    assert sh("cat one/out/app") == "a\nb\nc"
+
+
 def test_other_flags_and_another_toolchain_have_their_own_folders() -> None:
     assert "Compiling Dependency" in build("one", options="--flags=-g")
     assert "Compiling Dependency" in build("one", variables="VERSION=2")

@@ -4,6 +4,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
@@ -26,13 +27,23 @@ def build(name: str, says: str) -> None:
     sh(f"""docker commit --change 'CMD echo {says}; sleep 1d' --change 'STOPSIGNAL KILL' $(docker create busybox) {name}""")
 
 
-def test_a_published_image_does_not_replace_the_local_build(shared: Swarm) -> None:
-    # The registry of the machines plays the public one, at an address that engines accept without TLS.
-    mirror = sh("docker info --format '{{index .RegistryConfig.Mirrors 0}}'").strip().removeprefix("http://").rstrip("/")
-    name = "127.0.0.1:5010/acme/published:1"
-    for machine in shared.machines:
-        machine.succeed("true")
-        subprocess.run(["ssh", *shared.ssh_options, "-O", "forward", "-R", f"5010:{mirror}", machine.name], check=True)
+@pytest.fixture
+def public_registry(shared: Swarm, project: None) -> Iterator[str]:
+    """The registry of the machines plays the public one, at an address that engines accept without TLS."""
+    mirror = sh("docker info --format '{{index .RegistryConfig.Mirrors 0}}'").removeprefix("http://").rstrip("/")
+    # Each forwarding has its own connection, because the shared one ends when it is idle for a minute.
+    ssh = ["ssh", "-S", "none", *shared.ssh_options, "-o", "ExitOnForwardFailure=yes", "-R", f"5010:{mirror}"]
+    with ExitStack() as connections:
+        for machine in shared.machines:
+            connection = subprocess.Popen([*ssh, machine.name, "echo ready; cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+            connections.enter_context(connection)
+            connections.callback(connection.terminate)
+            assert connection.stdout and connection.stdout.readline() == "ready\n"
+        yield "127.0.0.1:5010"
+
+
+def test_a_published_image_does_not_replace_the_local_build(shared: Swarm, public_registry: str) -> None:
+    name = f"{public_registry}/acme/published:1"
     build("acme/published:1", "published")
     sh("lab load acme/published:1")
     build(name, "local")

@@ -1,6 +1,7 @@
 """Lists, starts and judges the three kinds of tests: Swift Testing, pytest and shell commands."""
 
 import json
+import os
 import re
 import shlex
 import subprocess
@@ -106,8 +107,9 @@ class Pytest:
 
     shares_process = True
 
-    def __init__(self, root: Path) -> None:
+    def __init__(self, root: Path, programs: Path) -> None:
         self.root = root
+        self.programs = programs
 
     @cached_property
     def program(self) -> list[str]:
@@ -121,7 +123,9 @@ class Pytest:
             return []
         with tempfile.TemporaryDirectory() as work:
             names = Path(work, "names")
-            output_of([*self.program, "--collect-only", f"--write-names={names}", *tier.arguments, *tier.pytest], self.root)
+            # Listing the lessons needs lab, whose link in bin exists only after test-build.
+            path = f"PATH={self.programs}:{os.environ['PATH']}"
+            output_of(["env", path, *self.program, "--collect-only", f"--write-names={names}", *tier.arguments, *tier.pytest], self.root)
             return [str(name) for name in records(names)]
 
     def command(self, tier: Tier, tests: Sequence[str], work: Path) -> list[str]:

@@ -234,6 +234,16 @@ struct SimulatedSwarm {
         for (slot, count) in ended where count > 6 { violations.append("\(count) ended tasks remain in slot \(slot)") }
     }
 
+    /// The tasks that should still run on a node that is down or drained. With `start-first`, one may wait for its replacement.
+    var strandedTasks: [String] {
+        tasks.values.filter { task in
+            guard task.desiredState <= .complete, !task.status.state.isTerminal, let node = task.nodeID.flatMap({ nodes[$0] })
+            else { return false }
+            let startsFirst = services[task.serviceID]?.spec.updateConfig?.order == "start-first"
+            return node.state == .down || (node.spec.availability == "drain" && !startsFirst)
+        }.map(\.id).sorted()
+    }
+
     /// Differences to the desired state. They must disappear once failures stop.
     var deviations: [String] {
         var texts: [String] = []

@@ -27,6 +27,8 @@ import Testing
         }
         // Failures stop here; the swarm has to recover.
         swarm.isReliable = true
+        for _ in 0..<30 where !swarm.strandedTasks.isEmpty { swarm.step(.seconds(2)) }
+        #expect(swarm.strandedTasks == [], "\(hint)")
         for (id, node) in swarm.nodes where node.state != .ready { swarm.heal(id) }
         for id in swarm.nodes.keys { swarm.change(id) { $0.spec.availability = "active" } }
         if swarm.nodes.isEmpty { swarm.addNode(labels: ["zone": "east"]) }

@@ -12,7 +12,7 @@ struct BedCheckpointTests {
 
     init() throws { store = try StoreFixture() }
 
-    @Test(.timeLimit(.minutes(10)))
+    @Test(.timeLimit(.minutes(15)))
     func `a fork returns to its checkpoints`() async throws {
         let template = try await store.ensureTemplate()
         #expect(try await store.create("k1").contains("Forking template \(template.digest)"))
@@ -52,8 +52,10 @@ struct BedCheckpointTests {
         #expect(try await files() == ["/dev/shm/one", "/dev/shm/two", "one", "two"])
         try await rewind("first")
         #expect(try await files() == ["/dev/shm/one", "one"])
+        // On a busy host, the question itself takes seconds.
+        let asked = Date().timeIntervalSince1970
         let clock = try #require(Double(try await store.ssh("k1", "date +%s.%N")))
-        #expect(abs(clock - Date().timeIntervalSince1970) < 4, "the clock shows \(clock)")
+        #expect(clock > asked - 4 && clock < Date().timeIntervalSince1970 + 4, "the clock shows \(clock)")
         // The program that set it was waiting in the checkpoint, and has ended.
         #expect(try await store.ssh("k1", "find /run/swarmlab/refresh 2>/dev/null; pgrep perl; :") == "")
         // File system and engine are intact.

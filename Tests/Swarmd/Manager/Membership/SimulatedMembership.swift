@@ -134,9 +134,10 @@ struct SimulatedMembership {
     }
 
     /// Leaves by force, like a manager: first it gives up its role, then its member is removed. It may crash in between.
+    /// A learner cannot: a node runs its manager only once it has a vote.
     private mutating func leave(_ name: String) {
         guard let node = nodes[name], let part = node.manager, hosts[name]?.isOn == true, leader != nil, leader != name,
-            reachedByLeader.contains(part.member),
+            reachedByLeader.contains(part.member), store.voters.contains(part.member),
             Quorum(Array(nodes.values)).survivesRemoval(of: node, voters: store.voters)
         else { return }
         change(name) { node in
@@ -292,8 +293,11 @@ struct SimulatedMembership {
     /// Checks that everything has recovered some time after the last fault.
     mutating func checkAtRest() {
         if leader == nil { report("there is no leader") }
+        // A demoted leader stays a manager if the other managers have left by force.
+        let hasNoSuccessor = !desiredRoles.values.contains(.manager)
         for node in nodes.values.sorted(by: { $0.id < $1.id }) where !left.contains(node.id) {
-            if node.role != node.desiredRole { report("\(node.id) is \(node.role) and should be \(node.desiredRole)") }
+            let role = node.id == leader && hasNoSuccessor ? .manager : node.desiredRole
+            if node.role != role { report("\(node.id) is \(node.role) and should be \(role)") }
             if node.state != .ready { report("\(node.id) is \(node.state)") }
             if (node.role == .manager) != (node.manager != nil) {
                 report("\(node.id) is \(node.role): \(String(describing: node.manager))")

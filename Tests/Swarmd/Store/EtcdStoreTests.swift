@@ -285,10 +285,15 @@ import Testing
             configuration.peerIdentity.certificate = "/nowhere/peer.pem"
             let process = try await cluster.process(configuration)
             try await process.start()
-            let error = await #expect(throws: EtcdProcess.StartError.self) {
-                try await process.waitUntilReady(within: .seconds(5))
+            // Also while a new process has not failed yet.
+            var events = process.events.makeAsyncIterator()
+            _ = await events.next()
+            for _ in 0..<100 {
+                let error = await #expect(throws: EtcdProcess.StartError.self) {
+                    try await process.waitUntilReady(within: .milliseconds(5))
+                }
+                try #require(error?.reason.contains("/nowhere/peer.pem") == true)
             }
-            #expect(error?.reason.contains("/nowhere/peer.pem") == true)
         }
     }
 }

@@ -50,6 +50,8 @@ public actor EtcdProcess {
     private var authorities: Data?
     /// The process that was ended to start a new one at once.
     private var replaced: Int32?
+    /// The reason of the last crash, until etcd is ready again. The log has only the errors of the newest process.
+    private var crash: String?
     private var upkeep: Task<Void, Never>?
 
     public init(_ configuration: EtcdConfiguration, group: any EventLoopGroup, logger: Logger) throws {
@@ -109,13 +111,14 @@ public actor EtcdProcess {
             do {
                 let status = try await EtcdMembers(connection).status(within: min(configuration.timeouts.connection, end - .now))
                 wasReady = true
+                crash = nil
                 return status
             } catch is CancellationError {
                 throw CancellationError()
             } catch {
                 if case .stopped = state { throw StoreError.closed }
                 if log.reportsRemoval { throw Removed() }
-                guard ContinuousClock.now < end else { throw StartError(reason: log.lastError ?? "\(error)") }
+                guard ContinuousClock.now < end else { throw StartError(reason: crash ?? log.lastError ?? "\(error)") }
                 try await Task.sleep(for: configuration.timeouts.poll)
             }
         }
@@ -246,6 +249,7 @@ public actor EtcdProcess {
                 delay = ContinuousClock.now - began > .seconds(10) ? .milliseconds(50) : min(delay * 2, .seconds(5))
                 let reason = "exit status \(status)" + (log.lastError.map { ": \($0)" } ?? "")
                 logger.warning("etcd exited unexpectedly, restarting: \(reason)")
+                crash = reason
                 eventContinuation.yield(.died(reason))
             }
             while true {

@@ -222,7 +222,8 @@ struct HostileNodeTests {
     @Test func `a worker's address is the one it connects from`() async throws {
         let swarm = try await RunningManager()
         let node = try await swarm.join(dataPath: "10.78.0.9")
-        let session = node.connect()
+        // The report of `connect` names no data path, which would give that address up.
+        let session = HandmadeSession(node)
         func report(_ name: String, dataPath: String) async throws -> Node {
             session.send(
                 node.report { ($0.description_p.hostname, $0.address, $0.dataPath) = (name, "10.77.0.13:2377", dataPath) })

@@ -18,6 +18,7 @@ mkdir -p .build/debug
 [[ $(<.build/dependency) == whole ]] || { echo "$PWD/Sources/a.swift:1:8: error: malformed compiled module"; exit 1; }
 for file in Sources/*; do
     [[ $(<"$file") != mistake ]] || { echo "$PWD/$file:1:1: error: mistake"; exit 1; }
+    [[ $(<"$file") != crash ]] || { echo "3.  While type-checking 'f()' (at $PWD/$file:1:1)"; exit 1; }
     [[ .build/debug/app -nt $file ]] || echo "[2/3] Compiling ${file##*/} File.swift"
 done
 sleep 0.05
@@ -76,6 +77,24 @@ def test_a_mistake_is_shown_in_the_clone_and_keeps_the_folder() -> None:
     Path("two/Sources/a.swift").write_text("mistake")
     assert build("two", fails=True) == f"{Path.cwd()}/two/Sources/a.swift:1:1: error: mistake"
     assert build("two", fails=True).endswith("mistake")
+
+
+def test_a_crash_of_the_compiler_in_a_source_keeps_the_folder() -> None:
+    Path("two/Sources/a.swift").write_text("crash")
+    assert "Compiling Dependency" not in build("two", fails=True)
+
+
+def test_a_damaged_program_in_a_clone_is_replaced() -> None:
+    Path("one/out/app").write_text("a")
+    build("one")
+    assert sh("cat one/out/app") == "a\nb"
+
+
+def test_files_of_other_tests_do_not_start_the_compiler() -> None:
+    sh("mkdir -p one/Tests/Page && touch one/Tests/durations.json one/Tests/Page/lesson.yaml")
+    assert build("one", variables="OFFLINE=1") == ""
+    sh("touch one/Tests/Page/PageTests.swift")
+    build("one", variables="OFFLINE=1", fails=True)
 
 
 def test_a_failure_of_another_cause_keeps_the_folder() -> None:

@@ -157,6 +157,16 @@ def test_a_python_test_passes_only_if_it_ran_and_cleaned_up(checkout: Checkout) 
     assert "3 deselected" in checkout.run("--filter=passes")
 
 
+def test_a_file_runs_in_the_first_tier_that_has_it(checkout: Checkout) -> None:
+    for name in "abc":
+        checkout.write(f"labs/{name}.yaml", "")
+    each = "each = 'labs/*.yaml'\ncommand = 'true {}'"
+    checkout.define(some=f"{each}\nonly = ['b']", others=each)
+    assert (checkout.listed("--tier", "some"), checkout.listed("--tier", "others")) == (["b"], ["a", "c"])
+    checkout.define(some=f"{each}\nonly = ['d']")
+    assert "has no file d" in checkout.run("--all", status=64)
+
+
 def test_the_tests_of_a_failed_build_have_failed(checkout: Checkout) -> None:
     checkout.define(needs="broken", one="commands = { a = 'true' }")
     assert re.search(r"Errors of one\nerror: does not compile(.|\n)*0 passed, 1 failed", checkout.run("--all", status=1))

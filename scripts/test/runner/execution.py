@@ -89,7 +89,8 @@ class Executor:
     def result_of(self, job: Job, prefix: str) -> Result:
         with self.preparing if job.tier.needs not in self.prepared else contextlib.nullcontext():
             if job.tier.needs not in self.prepared:
-                self.prepared[job.tier.needs] = self.execute(["make", "--no-print-directory", job.tier.needs], prefix, limit=4 * 3600)
+                made = [f"--old-file={target}" for target, (succeeded, _) in self.prepared.items() if target and succeeded]
+                self.prepared[job.tier.needs] = self.execute(["make", "--no-print-directory", *made, job.tier.needs], prefix, 4 * 3600)
         is_prepared, output = self.prepared[job.tier.needs]
         if not is_prepared:
             return Result(job, {}, Outcome(False, 0), output)

@@ -48,11 +48,15 @@ class Table:
     def read(cls, root: Path) -> "Table":
         document = tomllib.loads((root / "Tests/tiers.toml").read_text())
         tiers = {}
+        taken: set[Path] = set()
         for name, keys in document["tiers"].items():
             if pattern := keys.pop("each", None):
-                names = sorted(file.stem for file in root.glob(pattern))
-                only, left_out, command = keys.pop("only", names), keys.pop("except", []), keys.pop("command")
-                keys["commands"] = {name: command.replace("{}", name) for name in only if name not in left_out}
+                files = {file.stem: file for file in sorted(root.glob(pattern)) if file not in taken}
+                only, command = keys.pop("only", files), keys.pop("command")
+                if missing := set(only) - files.keys():
+                    raise UsageError(f"Tests/tiers.toml: the tier {name} has no file {', '.join(sorted(missing))}: correct `only`")
+                keys["commands"] = {stem: command.replace("{}", stem) for stem in only}
+                taken.update(files[stem] for stem in only)
             try:
                 tiers[name] = Tier(name, **keys)
             except TypeError as error:

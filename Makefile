@@ -32,7 +32,7 @@ AS_ROOT = scripts/as-root
 help:
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | awk -F '	' '{ printf "%-14s%s\n", $$1, $$2 }'
 	@printf '\n%s\n' 'TIER=node runs one tier, and FILTER=REGEX the tests whose names match.'
-	@echo 'See CONTRIBUTING.md for tests, and docs/figures.md for benchmarks.'
+	@echo 'See CONTRIBUTING.md for tests, and docs/reference/figures.md for benchmarks.'
 
 setup: ## install the Debian packages that the programs need
 	@scripts/setup
@@ -183,7 +183,7 @@ test-host: sudo package
 
 include scripts/test/former-targets.mk
 
-# --- Benchmarks. docs/figures.md has their results. ---
+# --- Benchmarks. docs/reference/figures.md has their results. ---
 
 # Measures machines and checkpoints.
 bench-machine: sudo setup-tests images
@@ -248,8 +248,8 @@ MANY_FILES = ulimit -Sn "$$(ulimit -Hn)";
 format: ## format the sources
 	$(MANY_FILES) swift format --in-place --recursive --parallel Package.swift Sources Tests Benchmarks
 
-reference: test-compile ## write docs/commands.md from the help of the programs
-	scripts/generate/reference $(BUILT) >docs/commands.md
+reference: test-compile ## write docs/reference/commands.md from the help of the programs
+	scripts/generate/reference $(BUILT) >docs/reference/commands.md
 
 lint: lint-sources lint-generated ## check format, types, comments and generated files
 

@@ -9,7 +9,7 @@ from typing import Any
 from steps import NAMES
 
 HERE = Path(__file__).resolve().parent
-DOCUMENT = HERE.parent.parent / "docs/swarmd/differences.md"
+DOCUMENT = HERE.parent.parent / "docs/reference/differences.md"
 #: The value of a path that a swarm does not have.
 MISSING = "-"
 #: Values that no intended difference has. A side that accepts one of them is too broad.

@@ -32,7 +32,7 @@ extension SurvivalReport {
             RunReport(lab: stack.name, orchestrator: topology.orchestrator, started: started, duration: duration, results: cases))
     }
 
-    /// The report as one JSON object. `docs/survive.md` describes its keys.
+    /// The report as one JSON object. `docs/guides/survive.md` describes its keys.
     package func json() throws -> String {
         let advice: [[String: Any]] = advice.map { advice in
             let proofs: [[String: Any]] = advice.proofs.map {

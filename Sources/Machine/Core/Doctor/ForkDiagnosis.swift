@@ -72,7 +72,7 @@ struct ForkDiagnosis: Sendable, Equatable {
             remedy: [remedy, "\(Program.name) image rm \(newest.digest)"].compactMap { $0 }.joined(separator: " && "))
     }
 
-    /// The command that lets QEMU open the templates' memory files (docs/forking.md).
+    /// The command that lets QEMU open the templates' memory files (docs/internals/forking.md).
     private var remedy: String? {
         switch confinement.first {
         case .appArmor:

@@ -57,9 +57,11 @@ RELEASE_FLAGS = --static-swift-stdlib --disable-index-store -debug-info-format n
 	-Xlinker -s -Xlinker --icf=safe $(LINK_FLAGS)
 COMPILE_RELEASE = $(COMPILE) --configuration release --flags='$(RELEASE_FLAGS)'
 
-build: setup page ## build the programs in bin/
+archives: setup
 	@mkdir -p $(ARCHIVES)
 	@ln -sfn "$$(clang -print-file-name=libstdc++.a)" $(ARCHIVES)/libstdc++.a
+
+build: archives page ## build the programs in bin/
 	@SWARMLAB_PROGRAMS_ONLY=1 $(COMPILE_RELEASE) $(RELEASE)/release $(PROGRAMS)
 	@$(call LINK_PROGRAMS,$(RELEASE)/release)
 
@@ -112,7 +114,9 @@ BUILT = $(abspath $(SCRATCH))/$(CONFIGURATION)
 # Tests install debug builds in machines, images and packages, so that CI compiles everything only once.
 TESTED = $(abspath $(SCRATCH))/for-machines
 PACKAGES = $(abspath $(SCRATCH))/packages
-WITH_TESTED = env SWARMLAB_SWARMD=$(TESTED)/swarmd SWARM=$(TESTED)/swarm PACKAGES=$(PACKAGES) CLIENTS=$(abspath .build/client-tools/bin)
+OPTIMIZED = $(abspath $(SCRATCH))/optimized
+WITH_TESTED = env SWARMLAB_SWARMD=$(TESTED)/swarmd SWARM=$(TESTED)/swarm PACKAGES=$(PACKAGES) OPTIMIZED=$(OPTIMIZED) \
+	CLIENTS=$(abspath .build/client-tools/bin)
 # The filter as it was typed, for a shell.
 TYPED_FILTER = '$(subst ','\'',$(value FILTER))'
 RUN_TESTS = $(WITH_TESTED) SWARMLAB_PROGRAMS=$(BUILT) scripts/test/run --tier='$(TIER)' --filter=$(TYPED_FILTER) --slice='$(SLICE)' \
@@ -142,8 +146,15 @@ test-build: sudo test-compile page
 	@install -D -C $(TESTED)/swarm images/containers/swarm/root/bin/swarm
 	bin/machine image build
 
+# On an emulated processor, the debug swarmd is too slow for a swarm of several machines.
+test-optimized: test-build archives
+	@SWARMLAB_PROGRAMS_ONLY=1 $(COMPILE_RELEASE) --choose='--product swarmd' $(OPTIMIZED) swarmd
+
 test-packages: test-build
 	scripts/package $(PACKAGES)
+
+test-optimized-packages: test-optimized
+	PACKAGED_SWARMD=$(OPTIMIZED)/swarmd scripts/package $(OPTIMIZED)/packages
 
 test-client-tools: test-build
 	@scripts/build/conda-tools client-tools docker-cli=29.5.2 docker-compose=5.5.1 traefik=3.7.1 prometheus=2.34.0 ansible=13.4.0 docker-py
@@ -259,6 +270,7 @@ lint-generated: test-compile
 lint-sources: setup-tests page
 	$(MANY_FILES) swift format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
 	scripts/lint/imports
+	scripts/lint/layers
 	scripts/lint/language
 	scripts/lint/scripts
 

@@ -39,7 +39,7 @@ let foundationEssentials = ["_FoundationCShims", "_FoundationCollections", "swif
 let foundation = foundationEssentials + ["CoreFoundation", "_FoundationICU", "stdc++"]
 
 // Four programs and the modules that they share. A target imports only targets of its own program that are listed below it, and shared
-// ones. Only `lab` also uses another program's: it creates machines with `MachineCore`. All imports of a target are among its dependencies:
+// ones. Only `lab` also uses another program's: it creates machines with those of `machine`. All imports of a target are among its dependencies:
 // see scripts/lint/imports.
 let package = Package(
     name: "swarmlab",
@@ -78,17 +78,37 @@ let package = Package(
             linkerSettings: standalone(foundation)),
         .target(
             name: "MachineCommands",
-            dependencies: ["MachineCore", "Processes", "GoTemplate", "GoFlags", "SwarmlabVersion"],
+            dependencies: [
+                "MachineCore", "MachineRegistry", "MachineHost", "MachineModel", "Processes", "GoTemplate", "GoFlags",
+                "SwarmlabVersion",
+            ],
             path: "Sources/Machine/Commands", swiftSettings: settings),
+        // Machines on libvirt: drivers, templates, disks, networks, provisioning, checkpoints.
         .target(
             name: "MachineCore",
             dependencies: [
-                "Migration", "Libvirt", "DockerAPI", "DockerAPIClient", "IPAddresses", "Processes", "GoFlags", "GoTemplate",
-                .product(name: "X509", package: "swift-certificates"),
-                .product(name: "Crypto", package: "swift-crypto"),
-                .product(name: "CryptoExtras", package: "swift-crypto"), .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + nio,
+                "MachineRegistry", "MachineFolders", "MachineHost", "MachineModel", "Migration", "Libvirt", "DockerAPI",
+                "DockerAPIClient", "IPAddresses", "Processes", "GoFlags", "GoTemplate",
+                .product(name: "X509", package: "swift-certificates"), .product(name: "CryptoExtras", package: "swift-crypto"),
+            ] + crypto + nio,
             path: "Sources/Machine/Core", resources: scripts, swiftSettings: settings),
+        // The machines' mirror of Docker Hub, with loaded images and stand-ins.
+        .target(
+            name: "MachineRegistry",
+            dependencies: [
+                "MachineHost", "MachineModel", "DockerAPI", "Processes", .product(name: "NIOHTTP1", package: "swift-nio"),
+            ] + crypto + nio,
+            path: "Sources/Machine/Registry", resources: scripts, swiftSettings: settings),
+        // The SFTP server behind shared folders.
+        .target(name: "MachineFolders", dependencies: nio, path: "Sources/Machine/Folders", swiftSettings: settings),
+        // Files and processes on the host: the store, the image cache, locks. Knows nothing of libvirt's API.
+        .target(
+            name: "MachineHost", dependencies: ["MachineModel", "DockerAPI", "Processes"] + crypto, path: "Sources/Machine/Host",
+            swiftSettings: settings),
+        // Errors, names, requests for machines, and their stored configuration.
+        .target(
+            name: "MachineModel", dependencies: ["DockerAPI", "GoTemplate", "IPAddresses"] + crypto,
+            path: "Sources/Machine/Model", swiftSettings: settings),
         // QEMU's migration streams. They have a million records, so debug builds optimize this target, too.
         .target(name: "Migration", path: "Sources/Machine/Migration", swiftSettings: settings + [.unsafeFlags(["-O"])]),
         .target(name: "Libvirt", dependencies: ["CLibvirt"], path: "Sources/Machine/Libvirt", swiftSettings: settings),
@@ -106,48 +126,53 @@ let package = Package(
             name: "LabCommands",
             dependencies: [
                 "LabPage", "LabClasses", "LabSurvival", "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore",
-                "Processes",
-                "SwarmlabVersion", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+                "MachineHost", "MachineModel", "Processes", "SwarmlabVersion",
+                .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ],
             path: "Sources/Lab/Commands", swiftSettings: settings),
         // The pages of labs and classes, for browsers.
         .target(
             name: "LabPage",
             dependencies: [
-                "LabClasses", "LabCore", "LabFile", "MachineCore", "DockerAPI", "Processes",
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOWebSocket", package: "swift-nio"),
+                "LabClasses", "LabCore", "LabFile", "MachineHost", "DockerAPI", "Processes",
+                .product(name: "NIOHTTP1", package: "swift-nio"), .product(name: "NIOWebSocket", package: "swift-nio"),
             ] + crypto + nio + tls,
             path: "Sources/Lab/Page", swiftSettings: settings),
         // A lab for each student, on one or several hosts.
         .target(
-            name: "LabClasses", dependencies: ["LabCore", "LabHosts", "LabFile", "MachineCore", "Processes"] + crypto + nio,
+            name: "LabClasses",
+            dependencies: [
+                "LabCore", "LabHosts", "LabFile", "MachineCore", "MachineRegistry", "MachineHost", "MachineModel", "Processes",
+            ] + crypto + nio,
             path: "Sources/Lab/Classes", resources: scripts, swiftSettings: settings),
         // `lab try --survive`: updates and faults for a stack, with advice and reports.
         .target(
             name: "LabSurvival",
             dependencies: [
-                "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore", "DockerAPI", "Processes",
-                .product(name: "NIOHTTP1", package: "swift-nio"),
+                "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore", "MachineHost", "MachineModel", "DockerAPI",
+                "Processes", .product(name: "NIOHTTP1", package: "swift-nio"),
             ] + nio + tls + yaml,
             path: "Sources/Lab/Survival", resources: scripts, swiftSettings: settings),
         // Labs on machines: their life cycle, steps, faults, checkpoints and lessons.
         .target(
             name: "LabCore",
             dependencies: [
-                "LabCompose", "LabFile", "MachineCore", "Libvirt", "DockerAPI", "DockerAPIClient", "IPAddresses", "Processes",
+                "LabCompose", "LabFile", "MachineCore", "MachineRegistry", "MachineHost", "MachineModel", "Libvirt", "DockerAPI",
+                "DockerAPIClient", "IPAddresses", "Processes",
             ]
                 + crypto + yaml + nio,
             path: "Sources/Lab/Core", resources: scripts, swiftSettings: settings),
         // Other computers, through SSH.
         .target(
-            name: "LabHosts", dependencies: ["LabFile", "MachineCore", "Processes"] + crypto + yaml, path: "Sources/Lab/Hosts",
+            name: "LabHosts",
+            dependencies: ["LabFile", "MachineRegistry", "MachineHost", "MachineModel", "Processes"] + crypto + yaml,
+            path: "Sources/Lab/Hosts",
             resources: scripts, swiftSettings: settings),
         // Compose files, converted to stacks.
         .target(name: "LabCompose", dependencies: ["LabFile"] + yaml, path: "Sources/Lab/Compose", swiftSettings: settings),
         // The lab file and its meaning: machines, steps, kinds of faults and of expectations. Touches no machine.
         .target(
-            name: "LabFile", dependencies: ["MachineCore", "Processes"] + yaml, path: "Sources/Lab/File", resources: scripts,
+            name: "LabFile", dependencies: ["MachineModel", "Processes"] + yaml, path: "Sources/Lab/File", resources: scripts,
             swiftSettings: settings),
 
         // MARK: swarmd — the orchestrator in every machine
@@ -301,14 +326,15 @@ let package = Package(
             name: "MachineCommandsTests",
             dependencies: [
                 "Checkout", "SeededRandom", "MachineCommands", "Processes", "SwarmlabVersion", "GoFlags", "GoTemplate",
-                "MachineCore",
+                "MachineCore", "MachineHost", "MachineModel",
             ],
             path: "Tests/Machine/Commands",
             exclude: ["Golden"], swiftSettings: settings),
         .testTarget(
             name: "MachineCoreTests",
             dependencies: [
-                "Checkout", "TestRequirements", "MachineCore", "Migration", "Processes", "SeededRandom", "IPAddresses", "Libvirt",
+                "Checkout", "TestRequirements", "MachineCore", "MachineRegistry", "MachineFolders", "MachineHost", "MachineModel",
+                "Migration", "Processes", "SeededRandom", "IPAddresses", "Libvirt",
                 .product(name: "Crypto", package: "swift-crypto"), .product(name: "NIOCore", package: "swift-nio"),
             ],
             path: "Tests/Machine/Core", exclude: ["Recorded"],
@@ -319,7 +345,9 @@ let package = Package(
 
         .testTarget(
             name: "LabCommandsTests",
-            dependencies: ["LabFakes", "LabCommands", "LabCore", "LabFile", "MachineCore", "Processes"],
+            dependencies: [
+                "LabFakes", "LabCommands", "LabCore", "LabFile", "MachineCore", "MachineHost", "MachineModel", "Processes",
+            ],
             path: "Tests/Lab/Commands", swiftSettings: settings),
         .testTarget(
             name: "LabPageTests", dependencies: ["LabPage", "LabClasses", "LabCore", "LabFile", "Processes"],
@@ -331,7 +359,8 @@ let package = Package(
         .testTarget(
             name: "LabCoreTests",
             dependencies: [
-                "Checkout", "LabFakes", "SeededRandom", "LabCore", "LabFile", "MachineCore", "DockerAPI", "Processes",
+                "Checkout", "LabFakes", "SeededRandom", "LabCore", "LabFile", "MachineHost", "MachineModel", "DockerAPI",
+                "Processes",
             ],
             path: "Tests/Lab/Core", exclude: ["Recorded"], swiftSettings: settings),
         .testTarget(
@@ -339,13 +368,13 @@ let package = Package(
             swiftSettings: settings),
         .testTarget(
             name: "LabSurvivalTests",
-            dependencies: ["LabFakes", "LabSurvival", "LabCore", "LabCompose", "LabFile", "MachineCore", "DockerAPI"] + nio,
+            dependencies: ["LabFakes", "LabSurvival", "LabCore", "LabCompose", "LabFile", "DockerAPI"] + nio,
             path: "Tests/Lab/Survival", swiftSettings: settings),
         .testTarget(
             name: "LabComposeTests", dependencies: ["LabFakes", "LabCompose", "LabFile"], path: "Tests/Lab/Compose",
             swiftSettings: settings),
         .testTarget(
-            name: "LabFileTests", dependencies: ["Checkout", "LabFakes", "SeededRandom", "LabFile", "MachineCore"],
+            name: "LabFileTests", dependencies: ["Checkout", "LabFakes", "SeededRandom", "LabFile"],
             path: "Tests/Lab/File",
             exclude: ["Recorded"], swiftSettings: settings),
 
@@ -361,7 +390,7 @@ let package = Package(
             dependencies: [
                 "Checkout", "SeededRandom", "SwarmManager", "SwarmAgent", "SwarmNodeRuntime", "SwarmRPC", "SwarmStore", "Netlink",
                 "DockerAPI", "IPAddresses", "Orchestration", "Processes", "SwarmGateway", "SwarmModel", "SwarmSecurity",
-                "SwarmSupport",
+                "SwarmSupport", "MemoryStore",
             ]
                 + recordedLogs,
             path: "Tests/Swarmd/Manager", exclude: ["Upgrades/Recorded"], swiftSettings: settings),
@@ -371,7 +400,8 @@ let package = Package(
             path: "Tests/Swarmd/Orchestration",
             swiftSettings: settings),
         .testTarget(
-            name: "SwarmStoreTests", dependencies: ["SwarmStore", "Processes", "EtcdRPC"], path: "Tests/Swarmd/Store",
+            name: "SwarmStoreTests", dependencies: ["SwarmStore", "Processes", "EtcdRPC", "MemoryStore"],
+            path: "Tests/Swarmd/Store",
             swiftSettings: settings),
         .testTarget(
             name: "SwarmAgentTests",
@@ -443,9 +473,10 @@ let package = Package(
         .target(name: "Checkout", path: "Tests/Support/Checkout", swiftSettings: settings),
         .target(name: "SeededRandom", path: "Tests/Support/SeededRandom", swiftSettings: settings),
         .target(name: "TestRequirements", path: "Tests/Support/TestRequirements", swiftSettings: settings),
+        .target(name: "MemoryStore", dependencies: ["SwarmStore"], path: "Tests/Support/MemoryStore", swiftSettings: settings),
         // Machines and swarms in memory.
         .target(
-            name: "LabFakes", dependencies: ["LabCore", "LabFile", "MachineCore", "DockerAPI", "Processes"],
+            name: "LabFakes", dependencies: ["LabCore", "LabFile", "MachineRegistry", "MachineModel", "DockerAPI", "Processes"],
             path: "Tests/Support/LabFakes",
             swiftSettings: settings),
         .target(

@@ -17,7 +17,7 @@ enum Program {
             return print(
                 Help.program(
                     name: "swarm", usage: "A Docker-native clustering system", version: version,
-                    flags: CommandTable.globalFlags, commands: CommandTable.commands), terminator: "")
+                    flags: CommandTable.globalFlags, sections: [("Commands", CommandTable.commands)]), terminator: "")
         }
         guard let command = CommandTable.commands.first(where: { $0.matches(name) }) else {
             throw ProgramError("No help topic for '\(name)'")

@@ -2,6 +2,7 @@ import Foundation
 import LabFile
 import LabHosts
 import MachineCore
+import MachineHost
 import Processes
 
 /// A computer with labs of a class: another one, through SSH, or this one.

@@ -1,7 +1,8 @@
 import Foundation
 import LabCore
 import LabFile
-import MachineCore
+import MachineModel
+import MachineRegistry
 
 /// The machines of a student, whose programs may print without end. The labs of all students share the memory of one process.
 struct StudentFleet: Fleet {

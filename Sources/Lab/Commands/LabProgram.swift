@@ -7,16 +7,6 @@ import SwarmlabVersion
 
 /// The command line program `lab`.
 public enum LabProgram {
-    /// Options that select the machines.
-    public struct FleetOptions: Sendable {
-        /// The folder of the machine store.
-        public var storagePath: URL
-        /// The libvirt URI; nil for the default.
-        public var libvirtURI: String?
-    }
-
-    public typealias MakeFleet = @Sendable (FleetOptions) async throws -> any Fleet
-
     /// Parses the arguments, runs the command and exits with its status:
     ///
     /// - 0: success
@@ -137,17 +127,34 @@ struct LabCommand: AsyncParsableCommand {
         commandName: "lab",
         abstract: "Create Docker Swarm clusters of virtual machines from a file, run scenarios on them and check the results.",
         discussion: """
+            Examples:
+              lab learn --page            Take the course in your browser.
+              lab run tutorial-3-nodes    Watch the first tutorial run on three machines.
+              lab try compose.yaml        Check that your stack starts on a swarm.
+
             Most commands take a lab: the path of its file, or its name while it is up. The default is lab.yaml in the current \
-            folder, or the only *.lab.yaml.
+            directory, or the only *.lab.yaml file there.
             """,
         version: Swarmlab.version,
-        subcommands: [
-            Learn.self, Open.self, Try.self, Deploy.self, Wait.self, Load.self, Pull.self, Validate.self, Up.self, Run.self,
-            Down.self, Status.self,
-            List.self, Suspend.self, Resume.self, CreateCheckpoint.self, Rewind.self, ListCheckpoints.self, SSH.self, Exec.self,
-            Env.self, FaultCommand.self, Heal.self, SSHConfiguration.self, PrintInventory.self, Promote.self, Demote.self,
-            Logs.self,
-            Graph.self,
-            WriteEvidence.self, Forward.self, HostCommand.self, ClassCommand.self,
+        groupedSubcommands: [
+            CommandGroup(name: "Learning", subcommands: [Learn.self, Open.self, ClassCommand.self]),
+            CommandGroup(
+                name: "Testing", subcommands: [Try.self, Run.self, Deploy.self, Wait.self, Load.self, WriteEvidence.self]),
+            CommandGroup(
+                name: "Lifecycle",
+                subcommands: [
+                    Up.self, Down.self, Status.self, List.self, Suspend.self, Resume.self, Promote.self, Demote.self,
+                    Validate.self,
+                    Pull.self, HostCommand.self,
+                ]),
+            CommandGroup(
+                name: "Fault and checkpoint",
+                subcommands: [FaultCommand.self, Heal.self, CreateCheckpoint.self, Rewind.self, ListCheckpoints.self]),
+            CommandGroup(
+                name: "Connection",
+                subcommands: [
+                    SSH.self, Exec.self, Env.self, Forward.self, Logs.self, Graph.self, SSHConfiguration.self,
+                    PrintInventory.self,
+                ]),
         ])
 }

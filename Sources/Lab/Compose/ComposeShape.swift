@@ -61,7 +61,7 @@ indirect enum ComposeShape: Sendable {
         case (.number, _): return text.map { Double($0) != nil || $0.hasPrefix("0o") } ?? false
         case (.truth, _): return value.isFalse || ["true", "yes", "y", "on"].contains(text)
         case (.duration, .text(let time)): return time.wholeMatch(of: #/0|((\d+\.?\d*|\.\d+)(ns|us|µs|ms|s|m|h|d|w))+/#) != nil
-        case (.size, _): return text?.wholeMatch(of: #/-1|\d+(\.\d+)? ?[kmgtp]?i?b?/#) != nil
+        case (.size, _): return text == "-1" || text.flatMap(StackService.amount) != nil
         case (.port, _): return value.string.flatMap(ComposePort.init) != nil
         case (.choice(let words), _): return value.string.map(words.contains) ?? false
         case (.either(let shapes), _): return shapes.contains { $0.admits(value) }

@@ -67,8 +67,8 @@ struct StackService {
 
     /// Returns the value of a number, or the bytes of a size.
     static func amount(_ text: String) -> Double? {
-        guard let match = text.lowercased().wholeMatch(of: #/([\d.]{1,15}) ?([kmgt]?)i?b?/#) else { return nil }
-        return Double(match.1).map { $0 * Double(1 << ["k": 10, "m": 20, "g": 30, "t": 40][match.2, default: 0]) }
+        guard let match = text.lowercased().wholeMatch(of: #/([\d.]{1,20}) ?([kmgtp]?)i?b?/#) else { return nil }
+        return Double(match.1).map { $0 * Double(1 << ["k": 10, "m": 20, "g": 30, "t": 40, "p": 50][match.2, default: 0]) }
     }
 
     private mutating func convertResources() {

@@ -1,6 +1,8 @@
 import Foundation
 import LabFile
-import MachineCore
+import MachineHost
+import MachineModel
+import MachineRegistry
 import Processes
 
 /// A connection to another computer, made by `ssh` with the user's own settings and keys. All commands share it, so that only the first

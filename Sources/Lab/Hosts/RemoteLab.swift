@@ -1,6 +1,5 @@
 import Foundation
 import LabFile
-import MachineCore
 import Processes
 
 /// Runs `lab` on another computer as if it were here: with the files of the current folder, its output and its exit status.

@@ -43,7 +43,9 @@ actor PageControl {
 
     /// Updates the parts that change without a command.
     func refresh() async {
-        status.cut = Set(FaultList(lab).all().filter { $0.fault.verb == .cut }.flatMap(\.fault.machines)).sorted()
+        do {
+            status.cut = Set(try FaultList(lab).all().filter { $0.fault.verb == .cut }.flatMap(\.fault.machines)).sorted()
+        } catch { status.error = "\(error)" }
         status.checkpoints = (try? LabCheckpoints(lab).all().map(\.name)) ?? []
         await publish(status)
     }

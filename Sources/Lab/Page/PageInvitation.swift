@@ -1,5 +1,5 @@
 import Foundation
-import MachineCore
+import MachineHost
 import NIOCore
 import NIOHTTP1
 import NIOPosix

@@ -15,8 +15,27 @@ enum PageRequest: Decodable, Sendable {
     case language(String)
     case file(PageEditor.Request)
     case course(CourseDesk.Command)
-    case seat(ClassSeat.Command)
-    case classroom(Classroom.Command)
+    case seat(SeatCommand)
+    case classroom(ClassCommand)
+
+    enum SeatCommand: String, Sendable {
+        /// Prepares the lab again after a failure.
+        case retry
+        /// A trainer asks for permission to type.
+        case ask
+        /// The student gives it, or does not.
+        case allow, refuse
+        /// Either ends it.
+        case end
+        /// The student asks for the trainer, or no longer needs them.
+        case help, helped
+    }
+
+    enum ClassCommand: Sendable, Equatable {
+        /// Returns the lab of the student with this number to its beginning.
+        case reset(Int)
+        case resetAll
+    }
 
     /// The key, and what a trainer wants to see with it.
     struct Entry: Sendable, Equatable {
@@ -70,7 +89,7 @@ enum PageRequest: Decodable, Sendable {
             default: throw Self.unknown(values, .command)
             }
         case "seat":
-            guard let command = ClassSeat.Command(rawValue: try text(.command)) else { throw Self.unknown(values, .command) }
+            guard let command = SeatCommand(rawValue: try text(.command)) else { throw Self.unknown(values, .command) }
             self = .seat(command)
         case "class":
             switch try text(.command) {

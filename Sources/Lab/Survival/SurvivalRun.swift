@@ -4,6 +4,7 @@ import LabCore
 import LabFile
 import LabHosts
 import MachineCore
+import MachineHost
 import Synchronization
 
 /// Finds out whether a stack survives updates and faults, and which changes help it.

@@ -1,16 +1,9 @@
 import Foundation
-import MachineCore
+import MachineModel
 import Processes
-import SwarmlabVersion
 
 /// The `machine` program: parses the command line, runs the command and reports errors.
 public enum MachineProgram {
-    /// The text after `PROGRAM version `, in docker-machine's form, which scripts parse.
-    ///
-    /// The number is the docker-machine release that this program is compatible with, because scripts require a minimum. The build is
-    /// this program's own version.
-    static let version = "0.16.2, build swarmlab-\(Swarmlab.version)"
-
     /// Runs one command line. Ctrl-C and SIGTERM cancel it, so that it can remove unfinished machines.
     ///
     /// - Returns: the exit status, as `run`.
@@ -30,7 +23,7 @@ public enum MachineProgram {
     /// - Returns: the exit status: 0, 1 for an error, 3 for a failed check before `create`, or the status of `ssh`.
     public static func run(_ words: [String], environment: [String: String]) async -> Int32 {
         let reader = CommandLineReader(
-            program: words.first ?? "machine", version: version, environment: environment)
+            program: words.first ?? "machine", version: VersionCommand.version, environment: environment)
         do {
             switch try reader.read(Array(words.dropFirst())) {
             case .help(let text): Terminal.raw(text)

@@ -20,11 +20,6 @@ public struct DomainStatus: Hashable, Sendable {
     /// The meaning depends on the state (`virDomainRunningReason` and others).
     public var reason: Int32
 
-    public init(state: DomainState, reason: Int32) {
-        self.state = state
-        self.reason = reason
-    }
-
     /// True if the guest has powered itself off, requested or not.
     public var wasShutDownByGuest: Bool {
         state == .shutOff && reason == Int32(VIR_DOMAIN_SHUTOFF_SHUTDOWN.rawValue)

@@ -11,13 +11,6 @@ public struct LibvirtError: Error, CustomStringConvertible, Equatable, Sendable 
     /// The `errno` of the failed system call, if ``code`` is ``Code/systemError``; 0 if unknown.
     public var systemError: Int32 = 0
 
-    public init(code: Code, message: String, operation: String, systemError: Int32 = 0) {
-        self.code = code
-        self.systemError = systemError
-        self.message = message
-        self.operation = operation
-    }
-
     public var description: String {
         "cannot \(operation): \(message)"
     }

@@ -73,10 +73,6 @@ public struct StoragePoolInfo: Hashable, Sendable {
     public var capacity: UInt64
     public var allocation: UInt64
     public var available: UInt64
-
-    public init(capacity: UInt64, allocation: UInt64, available: UInt64) {
-        (self.capacity, self.allocation, self.available) = (capacity, allocation, available)
-    }
 }
 
 extension StoragePool {

@@ -60,10 +60,6 @@ public struct StorageVolumeInfo: Hashable, Sendable {
     public var capacity: UInt64
     /// Disk usage on the host.
     public var allocation: UInt64
-
-    public init(capacity: UInt64, allocation: UInt64) {
-        (self.capacity, self.allocation) = (capacity, allocation)
-    }
 }
 
 extension StorageVolume {

@@ -67,12 +67,6 @@ public struct ContainerSpec: Codable, Sendable, Equatable {
         public var file: String?
         public var registry: String?
 
-        public init(config: String? = nil, file: String? = nil, registry: String? = nil) {
-            self.config = config
-            self.file = file
-            self.registry = registry
-        }
-
         enum CodingKeys: String, CodingKey {
             case config = "Config"
             case file = "File"
@@ -86,16 +80,6 @@ public struct ContainerSpec: Codable, Sendable, Equatable {
         public var role: String?
         public var kind: String?
         public var level: String?
-
-        public init(
-            isDisabled: Bool? = nil, user: String? = nil, role: String? = nil, kind: String? = nil, level: String? = nil
-        ) {
-            self.isDisabled = isDisabled
-            self.user = user
-            self.role = role
-            self.kind = kind
-            self.level = level
-        }
 
         enum CodingKeys: String, CodingKey {
             case isDisabled = "Disable"
@@ -111,11 +95,6 @@ public struct ContainerSpec: Codable, Sendable, Equatable {
         /// Base64.
         public var profile: String?
 
-        public init(mode: String? = nil, profile: String? = nil) {
-            self.mode = mode
-            self.profile = profile
-        }
-
         enum CodingKeys: String, CodingKey {
             case mode = "Mode"
             case profile = "Profile"
@@ -124,10 +103,6 @@ public struct ContainerSpec: Codable, Sendable, Equatable {
 
     public struct AppArmor: Codable, Sendable, Equatable {
         public var mode: String?
-
-        public init(mode: String? = nil) {
-            self.mode = mode
-        }
 
         enum CodingKeys: String, CodingKey {
             case mode = "Mode"
@@ -408,12 +383,6 @@ public struct SecretReference: Codable, Sendable, Equatable {
     public var secretID: String?
     public var secretName: String?
 
-    public init(file: FileTarget? = nil, secretID: String? = nil, secretName: String? = nil) {
-        self.file = file
-        self.secretID = secretID
-        self.secretName = secretName
-    }
-
     enum CodingKeys: String, CodingKey {
         case file = "File"
         case secretID = "SecretID"
@@ -427,15 +396,6 @@ public struct ConfigReference: Codable, Sendable, Equatable {
     public var runtime: ServiceMode.Empty?
     public var configID: String?
     public var configName: String?
-
-    public init(
-        file: FileTarget? = nil, runtime: ServiceMode.Empty? = nil, configID: String? = nil, configName: String? = nil
-    ) {
-        self.file = file
-        self.runtime = runtime
-        self.configID = configID
-        self.configName = configName
-    }
 
     enum CodingKeys: String, CodingKey {
         case file = "File"

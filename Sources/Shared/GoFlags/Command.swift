@@ -9,11 +9,13 @@ public struct Command: Sendable, Equatable {
     /// The arguments in the usage line, usually `[arg...]`.
     public let argumentsUsage: String
     /// In the order of the help text.
-    public let flags: [Flag]
+    public private(set) var flags: [Flag]
     /// Nested commands such as `image build`; empty for most.
     public let subcommands: [Command]
     /// Passes all words on to another program (`ssh`). Only a leading `-h` is parsed.
     public let passesThrough: Bool
+    /// True if lists of commands leave it out, because only programs call it.
+    public var isHidden = false
 
     public init(
         _ name: String, aliases: [String] = [], usage: String, description: String? = nil, argumentsUsage: String = "[arg...]",
@@ -31,9 +33,9 @@ public struct Command: Sendable, Equatable {
 
     /// Returns a copy with other flags: `create --driver X` accepts more than `create`.
     public func replacingFlags(_ flags: [Flag]) -> Command {
-        Command(
-            name, aliases: aliases, usage: usage, description: description, argumentsUsage: argumentsUsage, flags: flags,
-            subcommands: subcommands, passesThrough: passesThrough)
+        var copy = self
+        copy.flags = flags
+        return copy
     }
 
     /// Returns true if the word is the command's name or an alias.

@@ -17,12 +17,14 @@ public enum Help {
 
     /// Returns the help of a program.
     public static func program(
-        name: String, usage: String, version: String, flags: [Flag], commands: [Command]
+        name: String, usage: String, version: String, flags: [Flag], sections: [(title: String, commands: [Command])]
     ) -> String {
         var lines = ["Usage: \(name) [OPTIONS] COMMAND [arg...]", "", usage, "", "Version: \(version)", "", "Options:"]
         lines += flags.map { "  \(line(for: $0))" }
-        lines += ["  ", "Commands:"]
-        lines += commands.map { "  \(([$0.name] + $0.aliases).joined(separator: ", "))\t\($0.usage)" }
+        for (title, commands) in sections {
+            lines += ["  ", "\(title):"]
+            lines += commands.filter { !$0.isHidden }.map { "  \(([$0.name] + $0.aliases).joined(separator: ", "))\t\($0.usage)" }
+        }
         lines += ["  ", "Run '\(name) COMMAND --help' for more information on a command.", ""]
         return TabWriter.help.format(lines.joined(separator: "\n"))
     }
@@ -45,7 +47,7 @@ public enum Help {
 
     private static func group(_ command: Command, path: String) -> String {
         var lines = ["Usage: \(path) COMMAND [arg...]", "", command.usage, "", "Commands:"]
-        lines += command.subcommands.map { "   \($0.name)\t\($0.usage)" }
+        lines += command.subcommands.filter { !$0.isHidden }.map { "   \($0.name)\t\($0.usage)" }
         lines += ["", "Run '\(path) COMMAND --help' for more information on a command.", ""]
         return TabWriter.help.format(lines.joined(separator: "\n"))
     }

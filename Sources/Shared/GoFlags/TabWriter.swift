@@ -17,13 +17,6 @@ public struct TabWriter: Sendable, Equatable {
     public let padding: Int
     public let fill: Padding
 
-    public init(minimumWidth: Int, tabWidth: Int, padding: Int, fill: Padding) {
-        self.minimumWidth = minimumWidth
-        self.tabWidth = tabWidth
-        self.padding = padding
-        self.fill = fill
-    }
-
     /// The format of `ls`.
     public static let listing = TabWriter(minimumWidth: 5, tabWidth: 1, padding: 3, fill: .spaces)
     /// The format of help texts.

@@ -26,13 +26,7 @@ enum HostNetworks {
 
     /// Parses the lines of `/proc/net/route` (proc(5)), without default routes and those of overlay networks.
     static func networks(inRoutes lines: [String]) -> [IPv4Block] {
-        lines.flatMap { line -> [IPv4Block] in
-            let fields = line.split(whereSeparator: \.isWhitespace)
-            // The kernel prints numbers of network byte order as if they were its own.
-            let numbers = [1, 2, 7].compactMap { fields.indices.contains($0) ? UInt32(fields[$0], radix: 16)?.bigEndian : nil }
-            guard numbers.count == 3, !fields[0].hasPrefix(Network.bridgePrefix) else { return [] }
-            let destination = IPv4Block(containing: IPv4Address(numbers[0]), length: numbers[2].nonzeroBitCount)
-            return [destination, IPv4Block(containing: IPv4Address(numbers[1]), length: 32)].filter { $0.base != 0 }
-        }
+        lines.compactMap { KernelRoute(line: $0) }.filter { !$0.interface.hasPrefix(Network.bridgePrefix) }
+            .flatMap { [$0.destination, IPv4Block(containing: $0.gateway, length: 32)] }.filter { $0.base != 0 }
     }
 }

@@ -22,8 +22,6 @@ public struct Leader: Sendable, Equatable, Codable {
 public struct Fence: Sendable, Hashable {
     /// The revision of the key `leader`.
     public var modRevision: UInt64
-
-    public init(modRevision: UInt64) { self.modRevision = modRevision }
 }
 
 extension Transaction {

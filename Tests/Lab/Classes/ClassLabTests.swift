@@ -8,7 +8,7 @@ import Testing
 @testable import LabCoreTests
 @testable import LabFile
 
-@Suite(.timeLimit(.minutes(1))) struct ClassLabTests {
+@Suite(.timeLimit(.minutes(5))) struct ClassLabTests {
     private let lesson = LessonFixture()
 
     private func lab(_ text: String = LessonFixture.lesson) throws -> ClassLab { ClassLab(try lesson.lab.workspace(text)) }

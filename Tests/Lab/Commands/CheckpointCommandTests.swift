@@ -70,7 +70,7 @@ import Testing
             ["checkpoint", file, "a"], ["rewind", file, "a"], ["checkpoints", file], ["suspend", file], ["resume", file],
         ] {
             #expect(
-                await fixture.lab(words) == .init(status: 2, output: "", errors: "lab: lab \"two\" is not up (lab up)\n"),
+                await fixture.lab(words) == .init(status: 2, output: "", errors: "lab: lab \"two\" is not up (lab up two)\n"),
                 "\(words)")
         }
     }

@@ -1,7 +1,7 @@
 import Foundation
 import LabCore
 import LabFile
-import MachineCore
+import MachineHost
 import Testing
 
 @testable import LabCommands

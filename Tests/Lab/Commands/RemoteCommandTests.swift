@@ -5,6 +5,7 @@ import Testing
 
 @testable import LabCommands
 @testable import MachineCore
+@testable import MachineModel
 
 /// `lab --host`, with an `ssh` that runs its command on this computer, in another store.
 @Suite struct RemoteCommandTests {

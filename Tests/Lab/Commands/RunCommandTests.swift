@@ -110,7 +110,7 @@ import Testing
         let fixture = try CommandLineFixture()
         defer { fixture.end() }
         let outcome = await fixture.lab("run", try fixture.file(lab), "--from", "step-2")
-        #expect(outcome == .init(status: 2, output: "", errors: "lab: lab \"r\" is not up (lab up)\n"))
+        #expect(outcome == .init(status: 2, output: "", errors: "lab: lab \"r\" is not up (lab up r)\n"))
         #expect(fixture.fleet.names == [])
     }
 

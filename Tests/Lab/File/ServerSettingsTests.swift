@@ -1,5 +1,4 @@
 import Foundation
-import MachineCore
 import Testing
 
 @testable import LabFile

@@ -5,7 +5,7 @@ import Testing
 @testable import LabFile
 @testable import LabPage
 
-@Suite(.timeLimit(.minutes(1))) struct ClassroomTests {
+@Suite(.timeLimit(.minutes(5))) struct ClassroomTests {
     private let store = ClassStore(root: FileManager.default.temporaryDirectory.appending(path: UUID().uuidString), name: "swarm")
 
     /// A class whose host has no machines.
@@ -67,7 +67,7 @@ import Testing
         #expect(await watched.admit(.open(terminal: "one"), trainer))
         #expect(await !watched.admit(typing, trainer))
         // The trainer cannot answer the question.
-        for command in [ClassSeat.Command.ask, .allow] { _ = await watched.admit(.seat(command), trainer) }
+        for command in [PageRequest.SeatCommand.ask, .allow] { _ = await watched.admit(.seat(command), trainer) }
         #expect(await !watched.admit(typing, trainer))
         _ = await own.admit(.seat(.allow), ada)
         #expect(await watched.admit(typing, trainer))

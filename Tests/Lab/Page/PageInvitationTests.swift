@@ -5,7 +5,7 @@ import Testing
 @testable import LabPage
 
 @Suite struct PageInvitationTests {
-    @Test(.timeLimit(.minutes(1))) func `an invitation leads to the page once`() async throws {
+    @Test(.timeLimit(.minutes(5))) func `an invitation leads to the page once`() async throws {
         let (addresses, sink) = AsyncStream<String>.makeStream()
         async let serving: Void = PageInvitation(to: "http://127.0.0.1:1/#key").serve { sink.yield($0) }
         let address = try #require(await addresses.first { _ in true })

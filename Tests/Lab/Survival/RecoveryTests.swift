@@ -17,7 +17,7 @@ import Testing
 
     /// Shows one sample each second, and the last one for ten more.
     private func watch(
-        _ samples: [[SwarmTask]], update: String? = nil, _ goal: Recovery.Goal = .init(tasks: ["web": 1], doomed: ["old"])
+        _ samples: [[SwarmTask]], update: String? = nil, _ goal: Recovery.Goal = .init(tasks: ["web": 1], outgoing: ["old"])
     ) -> Recovery {
         var recovery = Recovery(goal, at: 0)
         let service = SwarmService(id: "s", spec: ServiceSpec(name: "web"), updateStatus: update.map { .init(state: $0) })

@@ -3,6 +3,8 @@ import Synchronization
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// Renewing the client certificate (`regenerate-certs --client-certs`) updates its copies in the machines. Machines with the
 /// driver `none` contain nothing but these copies.

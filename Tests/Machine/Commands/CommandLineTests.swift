@@ -1,5 +1,5 @@
 import GoFlags
-import MachineCore
+import MachineModel
 import SeededRandom
 import SwarmlabVersion
 import Testing
@@ -20,7 +20,14 @@ import Testing
     }
 
     @Test func `scripts that require a minimum version accept machine`() {
-        #expect(MachineProgram.version == "0.16.2, build swarmlab-\(Swarmlab.version)")
+        #expect(VersionCommand.version == "0.16.2, build swarmlab-\(Swarmlab.version)")
+    }
+
+    @Test func `machine groups its commands, and lists all that people call`() {
+        let help = CommandLineReader(program: "machine", version: "1", environment: [:]).programHelp
+        #expect(help.contains("Examples:\n  machine create") && help.contains("\nLifecycle commands:\n  create\t"))
+        let missing = CommandTable.all(program: "machine").map(\.name).filter { !help.contains("\n  \($0)\t") }
+        #expect(missing == ["share", "help"])
     }
 
     @Test func `every command exists and has help`() throws {

@@ -1,5 +1,6 @@
 import Foundation
 import MachineCore
+import MachineHost
 import Testing
 
 @testable import MachineCommands

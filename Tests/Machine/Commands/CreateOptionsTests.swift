@@ -1,5 +1,5 @@
 import GoFlags
-import MachineCore
+import MachineModel
 import Testing
 
 @testable import MachineCommands

@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 import Testing
 
 @testable import MachineCommands

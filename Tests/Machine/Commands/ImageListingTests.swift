@@ -1,6 +1,6 @@
 import Foundation
 import GoTemplate
-import MachineCore
+import MachineModel
 import Testing
 
 @testable import MachineCommands

@@ -1,6 +1,6 @@
 import GoFlags
 import GoTemplate
-import MachineCore
+import MachineModel
 import Testing
 
 @testable import MachineCommands

@@ -4,6 +4,7 @@ import SeededRandom
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 @Suite struct AgentShellTests {
     private func status(_ json: String) throws -> AgentShell.Status {

@@ -4,6 +4,7 @@ import TestRequirements
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 /// Checkpoints of real VMs, in the test environment (scripts/testbed).
 @Suite(.needsLibvirt, .serialized)

@@ -4,6 +4,7 @@ import TestRequirements
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 /// Light machines (containers) in the test environment (scripts/testbed), and everything that does not depend on a machine's kind.
 @Suite(.needsLibvirt, .serialized)

@@ -4,6 +4,8 @@ import TestRequirements
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// The storage pool on a real libvirt, in the test environment (scripts/testbed).
 @Suite(.needsLibvirt, .serialized)

@@ -4,6 +4,8 @@ import TestRequirements
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// Forks of a template as real VMs, in the test environment (scripts/testbed): they share no identity, and behave like any other
 /// machine.

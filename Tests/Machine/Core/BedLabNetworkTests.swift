@@ -5,6 +5,7 @@ import TestRequirements
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 /// Networks that several stores share, on a real libvirt in the test environment (scripts/testbed).
 @Suite(.needsLibvirt, .serialized)

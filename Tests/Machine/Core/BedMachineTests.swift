@@ -4,6 +4,7 @@ import TestRequirements
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 /// The `machine` program with real VMs, in the test environment (scripts/testbed): its output, and what remains afterwards.
 @Suite(.needsLibvirt, .serialized)

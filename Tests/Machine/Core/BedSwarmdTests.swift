@@ -5,6 +5,7 @@ import TestRequirements
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 /// Machines with swarmd, as real VMs in the test environment (scripts/testbed).
 @Suite(.needsLibvirt, .serialized)

@@ -5,6 +5,8 @@ import TestRequirements
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// Templates that are interrupted, damaged or built twice, in the test environment (scripts/testbed).
 @Suite(.needsLibvirt, .serialized)

@@ -3,6 +3,8 @@ import Processes
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// Verifies certificates with OpenSSL.
 @Suite struct CertificateTests {

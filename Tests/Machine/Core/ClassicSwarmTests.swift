@@ -1,6 +1,7 @@
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 @Suite struct ClassicSwarmTests {
     @Test func `containers get docker-machine's arguments`() {

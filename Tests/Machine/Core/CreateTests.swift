@@ -3,6 +3,8 @@ import Synchronization
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// `create` with the driver `none`, which does not need libvirt.
 @Suite struct CreateTests {

@@ -3,6 +3,7 @@ import Libvirt
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 @Suite struct EmulationTests {
     private func kernelParameters(hardwareAcceleration: Bool) throws -> String {

@@ -3,6 +3,8 @@ import Synchronization
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// Machines in the store of a former docker-machine, whose versions and drivers wrote different files.
 @Suite struct ForeignMachineTests {

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 /// The findings of `doctor` about forks.
 @Suite struct ForkDiagnosisTests {

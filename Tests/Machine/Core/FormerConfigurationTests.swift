@@ -3,6 +3,7 @@ import Foundation
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 /// Recorded `config.json` files of machines with swarmd, from released states of main.
 @Suite struct FormerConfigurationTests {

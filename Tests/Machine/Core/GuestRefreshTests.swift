@@ -4,6 +4,8 @@ import SeededRandom
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 @Suite struct GuestRefreshTests {
     private let folder = try! TemporaryFolder()

@@ -3,6 +3,8 @@ import SeededRandom
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 @Suite struct HostConfigurationTests {
     private let folder: TemporaryFolder

@@ -4,6 +4,8 @@ import Libvirt
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// Firewalls, limits and processors of hosts. `make test-host` applies the remedies.
 @Suite struct HostObstacleTests {

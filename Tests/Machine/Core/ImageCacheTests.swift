@@ -3,6 +3,8 @@ import Processes
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 @Suite struct ImageCacheTests {
     private let folder: TemporaryFolder

@@ -4,6 +4,9 @@ import Processes
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
+@testable import MachineRegistry
 
 /// Runs the registry on an address of the loopback interface.
 @Suite struct ImageRegistryTests {

@@ -2,6 +2,8 @@ import Foundation
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// Stores that share a host: those of several users, and instances of one store.
 @Suite struct InstanceTests {

@@ -1,6 +1,8 @@
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 @Suite struct LabNetworkTests {
     @Test func `reservations are read from a network XML`() {
@@ -22,7 +24,7 @@ import Testing
     }
 
     @Test func `prepared addresses are free until they have a name`() throws {
-        let new = LabNetwork.xml(name: "swarmlab", subnet: LabNetwork.defaultSubnet)
+        let new = LabNetwork.xml(name: "swarmlab", subnet: IPv4Subnet.standard)
         #expect(LabNetwork.addresses(inXML: new).count == 253)
         #expect(LabNetwork.reservations(of: LabNetwork.addresses(inXML: new)) == [])
         let mine = LabNetwork.Reservation(name: "n1", mac: "52:54:00:a8:63:64", address: "192.168.99.100")
@@ -73,8 +75,8 @@ import Testing
 
     @Test func `an IP address determines the MAC address`() throws {
         let first = try #require(IPv4Subnet.number("192.168.99.100"))
-        #expect(LabNetwork.mac(for: first) == "52:54:00:a8:63:64")
-        #expect(LabNetwork.mac(for: first + 1) != LabNetwork.mac(for: first))
+        #expect(IPv4Subnet.mac(for: first) == "52:54:00:a8:63:64")
+        #expect(IPv4Subnet.mac(for: first + 1) != IPv4Subnet.mac(for: first))
     }
 
     @Test(arguments: ["192.168.99.0/24", "192.168.99.255/24", "192.168.99.1", "192.168.99.1/33", "x/24", "1.2.3.4/8", ""])

@@ -2,6 +2,8 @@ import Foundation
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
+@testable import MachineRegistry
 
 struct LoadedImageTests {
     @Test(arguments: [

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 @Suite struct MachineNameTests {
     @Test(arguments: ["a", "node-01", "Node.example", "9lives", "a.b-c"])

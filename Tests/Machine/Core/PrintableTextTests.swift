@@ -1,6 +1,7 @@
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 @Suite struct PrintableTextTests {
     @Test(arguments: [

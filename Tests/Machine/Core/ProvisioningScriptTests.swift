@@ -4,6 +4,7 @@ import SeededRandom
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 @Suite struct ProvisioningScriptTests {
     private func script(_ options: EngineOptions = EngineOptions()) -> ProvisioningScript {

@@ -4,6 +4,9 @@ import SeededRandom
 import Testing
 
 @testable import MachineCore
+@testable import MachineFolders
+@testable import MachineHost
+@testable import MachineModel
 
 /// Requests that sshfs never sends, but root in a machine can.
 @Suite struct SFTPServerTests {

@@ -4,6 +4,7 @@ import SeededRandom
 import Testing
 
 @testable import MachineCore
+@testable import MachineModel
 
 /// Replaces `ssh` by a script, which is called as `ssh -E LOG …`.
 @Suite struct SSHClientTests {

@@ -4,6 +4,8 @@ import Processes
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// The store of one test in the test environment (scripts/testbed), and commands that use it.
 ///
@@ -32,7 +34,7 @@ struct StoreFixture: Sendable {
         command.environment["MACHINE_ORCHESTRATOR"] = environment["MACHINE_ORCHESTRATOR"] ?? "engine"
         if isLight {
             command.environment["MACHINE_LIGHT"] = "1"
-            command.environment["VIRSH_DEFAULT_CONNECT_URI"] = ContainerDriver.uri
+            command.environment["VIRSH_DEFAULT_CONNECT_URI"] = LibvirtHost.containerURI
         }
         command.environment["MACHINE_STORAGE_PATH"] = folder.url.path
         command.environment["PATH"] = "\(Self.programs.path):\(ProcessInfo.processInfo.environment["PATH"] ?? "")"
@@ -124,7 +126,7 @@ struct StoreFixture: Sendable {
     func expectNothingLeft(sourceLocation: SourceLocation = #_sourceLocation) async throws {
         let left = try await inShell(
             """
-            virsh -c qemu:///system list --all --name; virsh -c \(ContainerDriver.uri) list --all --name; virsh net-list --all --name
+            virsh -c qemu:///system list --all --name; virsh -c \(LibvirtHost.containerURI) list --all --name; virsh net-list --all --name
             ls -d \(Self.pool)/*.container 2>/dev/null
             virsh pool-list --name | grep -q swarmlab && virsh vol-list swarmlab \\
                 | awk 'NR > 2 && $1 !~ /^(base|template)-/ { print $1 }'

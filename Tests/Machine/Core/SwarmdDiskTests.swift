@@ -4,6 +4,8 @@ import SeededRandom
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// The disk that installs swarmd in machines.
 @Suite struct SwarmdDiskTests {

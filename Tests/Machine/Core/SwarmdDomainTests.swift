@@ -5,6 +5,8 @@ import Processes
 import Testing
 
 @testable import MachineCore
+@testable import MachineHost
+@testable import MachineModel
 
 /// The swarmd disk in a machine's domain XML, and its effect on the template's digest.
 @Suite struct SwarmdDomainTests {

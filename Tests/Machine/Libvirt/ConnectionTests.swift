@@ -1,6 +1,7 @@
 import Glibc
-import Libvirt
 import Testing
+
+@testable import Libvirt
 
 @Suite
 struct ConnectionTests {

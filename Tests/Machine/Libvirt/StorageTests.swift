@@ -1,5 +1,6 @@
-import Libvirt
 import Testing
+
+@testable import Libvirt
 
 @Suite
 struct StorageTests {

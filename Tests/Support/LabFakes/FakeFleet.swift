@@ -1,6 +1,7 @@
 import Foundation
 import LabCore
-import MachineCore
+import MachineModel
+import MachineRegistry
 import Processes
 import Synchronization
 

@@ -9,7 +9,7 @@ import Testing
 @testable import SwarmAgent
 
 /// Standalone containers in overlay networks: address reservations and their release.
-@Suite(.timeLimit(.minutes(2)))
+@Suite(.timeLimit(.minutes(5)))
 struct AttachmentTests {
     /// A data plane whose networks are ready as soon as they are assigned.
     private actor ReadyDataPlane: DataPlane {

@@ -1,8 +1,8 @@
-import DockerAPI
 import FoundationEssentials
 import SwarmModel
 import Testing
 
+@testable import DockerAPI
 @testable import SwarmAgent
 
 @Suite("The container of a task")

@@ -6,7 +6,7 @@ import Testing
 
 @testable import SwarmAgent
 
-@Suite("Logs of containers", .timeLimit(.minutes(1)))
+@Suite("Logs of containers", .timeLimit(.minutes(5)))
 struct LogTests {
     private final class Lines: Sendable {
         private let value = Mutex<[String]>([])

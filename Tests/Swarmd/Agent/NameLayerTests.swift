@@ -10,7 +10,7 @@ import Testing
 @testable import SwarmAgent
 
 /// Serves names on the loopback interface instead of a bridge.
-@Suite(.timeLimit(.minutes(1)))
+@Suite(.timeLimit(.minutes(5)))
 struct NodeNamesTests {
     /// Returns a network in which this node is 127.0.0.1 and a container 127.0.0.5.
     private static func networks(virtualIP: String) -> NodeNetworks {

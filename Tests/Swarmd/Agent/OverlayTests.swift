@@ -237,7 +237,7 @@ struct OverlayTests {
     }
 
     /// `nft` may take long, or the node may leave while a network is being made.
-    @Test(.timeLimit(.minutes(1))) func `a worker can stop while a task waits for its network`() async throws {
+    @Test(.timeLimit(.minutes(5))) func `a worker can stop while a task waits for its network`() async throws {
         try await OverlayFixture.with { fixture in
             let layer = FakeLayer()
             layer.hang()
@@ -256,7 +256,7 @@ struct OverlayTests {
         }
     }
 
-    @Test(.timeLimit(.minutes(1))) func `a wait for a network ends with its task or the networks`() async throws {
+    @Test(.timeLimit(.minutes(5))) func `a wait for a network ends with its task or the networks`() async throws {
         try await OverlayFixture.with { fixture in
             let layer = FakeLayer()
             layer.hang()

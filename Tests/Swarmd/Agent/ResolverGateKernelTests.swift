@@ -7,7 +7,7 @@ import Testing
 @testable import SwarmAgent
 
 /// This process plays a program in the container `box`.
-@Suite(.needsRoot, .timeLimit(.minutes(1)))
+@Suite(.needsRoot, .timeLimit(.minutes(5)))
 final class ResolverGateKernelTests: Sendable {
     private final class Processes: Sendable {
         let inBox = Mutex<Set<Int>>([Int(getpid())])

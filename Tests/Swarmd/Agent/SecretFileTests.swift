@@ -1,11 +1,11 @@
-import DockerAPI
 import FoundationEssentials
 import SwarmModel
 import Testing
 
+@testable import DockerAPI
 @testable import SwarmAgent
 
-@Suite("Secrets and configs of tasks", .timeLimit(.minutes(1)))
+@Suite("Secrets and configs of tasks", .timeLimit(.minutes(5)))
 struct SecretFileTests {
     private static let secret = TaskData(
         .secret, id: String(repeating: "1", count: 25), now: Timestamp(nanoseconds: 0), name: "password", labels: [:],

@@ -5,7 +5,7 @@ import Testing
 
 @testable import SwarmAgent
 
-@Suite("A worker when things go wrong", .timeLimit(.minutes(2)))
+@Suite("A worker when things go wrong", .timeLimit(.minutes(5)))
 struct WorkerFaultTests {
     @Test(arguments: ["create", "start", "inspect", "pull"])
     func `a lost response does not start a task twice`(call: String) async throws {

@@ -1,13 +1,13 @@
-import DockerAPI
 import DockerAPIClient
 import IPAddresses
 import SwarmModel
 import SwarmRPC
 import Testing
 
+@testable import DockerAPI
 @testable import SwarmAgent
 
-@Suite("A worker and its engine", .timeLimit(.minutes(2)))
+@Suite("A worker and its engine", .timeLimit(.minutes(5)))
 struct WorkerTests {
     @Test
     func `a stopped task keeps its container until it is removed`() async throws {

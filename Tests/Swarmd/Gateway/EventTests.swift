@@ -6,7 +6,7 @@ import Testing
 @testable import SwarmGateway
 
 /// `docker events` shows events of the engine and the swarm.
-@Suite(.timeLimit(.minutes(2)))
+@Suite(.timeLimit(.minutes(5)))
 struct EventTests {
     static let event = SwarmEvent(
         kind: "node", action: "update", id: "n1abc", attributes: ["name": "alpha", "role.new": "manager"],

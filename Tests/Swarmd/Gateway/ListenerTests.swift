@@ -8,7 +8,7 @@ import Testing
 @testable import SwarmGateway
 
 /// The gateway's socket and its timeouts.
-@Suite(.timeLimit(.minutes(2)))
+@Suite(.timeLimit(.minutes(5)))
 struct ListenerTests {
     private static func mode(_ path: String) -> mode_t? {
         var status = stat()

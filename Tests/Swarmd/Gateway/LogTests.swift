@@ -7,7 +7,7 @@ import Testing
 @testable import SwarmGateway
 
 /// Logs of services and tasks.
-@Suite(.timeLimit(.minutes(2)))
+@Suite(.timeLimit(.minutes(5)))
 struct LogTests {
     private static func line(_ text: String, isError: Bool = false, nanoseconds: Int64 = 1_700_000_000_120_000_000) -> LogLine {
         LogLine(

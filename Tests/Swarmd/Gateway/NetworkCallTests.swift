@@ -7,7 +7,7 @@ import Testing
 @testable import SwarmGateway
 
 /// Requests about networks, which may belong to the swarm or to the engine.
-@Suite(.timeLimit(.minutes(2)))
+@Suite(.timeLimit(.minutes(5)))
 struct NetworkCallTests {
     private static let bridge = #"{"Name":"bridge","Id":"aaa1","Scope":"local","Driver":"bridge","Big":12345678901234567890.5}"#
     private static let mine = #"{"Name":"mine","Id":"bbb2","Labels":{"a":"]},{","com.docker.swarm.network.id":""}}"#

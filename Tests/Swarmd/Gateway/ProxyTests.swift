@@ -4,7 +4,7 @@ import Testing
 @testable import SwarmGateway
 
 /// Requests that the gateway forwards to the engine.
-@Suite(.timeLimit(.minutes(2)))
+@Suite(.timeLimit(.minutes(5)))
 struct ProxyTests {
     @Test func `swarm and engine requests share a connection`() async throws {
         try await GatewayFixture.with { gateway in

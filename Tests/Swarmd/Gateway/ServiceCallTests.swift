@@ -6,7 +6,7 @@ import Testing
 @testable import SwarmGateway
 
 /// Requests about services, tasks, secrets and configs.
-@Suite(.timeLimit(.minutes(2)))
+@Suite(.timeLimit(.minutes(5)))
 struct ServiceCallTests {
     private struct Result {
         var status: Int

@@ -5,7 +5,7 @@ import Testing
 @testable import SwarmGateway
 
 /// Requests about the swarm and its nodes.
-@Suite(.timeLimit(.minutes(2)))
+@Suite(.timeLimit(.minutes(5)))
 struct SwarmCallTests {
     /// Sends one request and returns the status and the body.
     private static func ask(

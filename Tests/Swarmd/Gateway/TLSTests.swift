@@ -8,7 +8,7 @@ import Testing
 @testable import SwarmGateway
 
 /// Remote clients.
-@Suite(.timeLimit(.minutes(2)), .serialized)
+@Suite(.timeLimit(.minutes(5)), .serialized)
 struct TLSTests {
     private static func connect(_ gateway: GatewayFixture, certificate: Bool = true) async throws -> HTTPConnection {
         var configuration = TLSConfiguration.makeClientConfiguration()

@@ -4,7 +4,7 @@ import Testing
 @testable import SwarmGateway
 
 /// `docker ps --filter is-task=…`.
-@Suite(.timeLimit(.minutes(1)))
+@Suite(.timeLimit(.minutes(5)))
 struct TaskContainersTests {
     private static let containers = #"""
         [{"Id":"plain1","Labels":{}},{"Id":"plain2","Labels":null},

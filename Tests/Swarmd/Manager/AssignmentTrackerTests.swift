@@ -1,9 +1,9 @@
-import DockerAPI
 import FoundationEssentials
 import SwarmModel
 import SwarmRPC
 import Testing
 
+@testable import DockerAPI
 @testable import SwarmManager
 @testable import SwarmNodeRuntime
 

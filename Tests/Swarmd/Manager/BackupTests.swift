@@ -8,6 +8,7 @@ import SwarmSecurity
 import SwarmStore
 import Testing
 
+@testable import MemoryStore
 @testable import SwarmNodeRuntime
 
 /// Backups of a swarm, and the handling of damaged files.

@@ -6,6 +6,7 @@ import SwarmStore
 import Synchronization
 import Testing
 
+@testable import MemoryStore
 @testable import SwarmManager
 
 @Suite struct ClusterViewTests {

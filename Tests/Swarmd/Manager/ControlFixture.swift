@@ -1,10 +1,11 @@
-import DockerAPI
 import FoundationEssentials
 import Logging
 import SwarmModel
 import SwarmStore
 import Synchronization
 
+@testable import DockerAPI
+@testable import MemoryStore
 @testable import SwarmManager
 
 /// The control API on an in-memory store.

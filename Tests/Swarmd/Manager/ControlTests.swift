@@ -5,6 +5,7 @@ import SwarmSecurity
 import SwarmStore
 import Testing
 
+@testable import MemoryStore
 @testable import SwarmManager
 
 /// Nodes and cluster settings through the control API.

@@ -1,9 +1,9 @@
-import DockerAPI
 import FoundationEssentials
 import SwarmModel
 import SwarmStore
 import Testing
 
+@testable import DockerAPI
 @testable import SwarmManager
 
 /// Secrets and configs through the control API.

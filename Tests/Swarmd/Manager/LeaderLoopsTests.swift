@@ -3,11 +3,11 @@ import Logging
 import SwarmModel
 import SwarmRPC
 import SwarmSecurity
-import SwarmStore
 import Synchronization
 import Testing
 
 @testable import SwarmManager
+@testable import SwarmStore
 
 /// The leader's maintenance on an in-memory store.
 @Suite struct LeaderLoopsTests {

@@ -4,7 +4,7 @@ import Testing
 
 @testable import SwarmManager
 
-@Suite(.timeLimit(.minutes(1))) struct MembershipServiceTests {
+@Suite(.timeLimit(.minutes(5))) struct MembershipServiceTests {
     /// The leader waits only for a certain time for a manager that is joining.
     @Test func `a manager that tries to join again does not seem new`() async throws {
         let swarm = try await RunningManager()

@@ -1,11 +1,12 @@
-import DockerAPI
 import FoundationEssentials
 import SwarmModel
 import SwarmSecurity
-import SwarmStore
 import Testing
 
+@testable import DockerAPI
+@testable import MemoryStore
 @testable import SwarmManager
+@testable import SwarmStore
 
 /// Networks through the control API.
 @Suite struct NetworkControlTests {

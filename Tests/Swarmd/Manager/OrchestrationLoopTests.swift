@@ -2,10 +2,11 @@ import DockerAPI
 import Logging
 import SwarmModel
 import SwarmRPC
-import SwarmStore
 import Testing
 
+@testable import MemoryStore
 @testable import SwarmManager
+@testable import SwarmStore
 
 /// The leader's loop on an in-memory store.
 @Suite struct OrchestrationLoopTests {

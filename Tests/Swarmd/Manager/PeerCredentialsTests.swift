@@ -1,9 +1,9 @@
 import FoundationEssentials
 import SeededRandom
-import SwarmSecurity
 import Testing
 
 @testable import SwarmNodeRuntime
+@testable import SwarmSecurity
 
 /// Certificates that managers' stores use among each other, and their renewal.
 @Suite struct PeerCredentialsTests {

@@ -4,11 +4,12 @@ import Logging
 import SeededRandom
 import SwarmModel
 import SwarmSecurity
-import SwarmStore
 import Testing
 
+@testable import MemoryStore
 @testable import SwarmManager
 @testable import SwarmNodeRuntime
+@testable import SwarmStore
 
 /// The replacement of the store's keys, by the real leader's and managers' steps on an in-memory store.
 @Suite struct StoreKeysTests {

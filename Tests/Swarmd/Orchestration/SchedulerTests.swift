@@ -1,7 +1,7 @@
-import DockerAPI
 import SwarmModel
 import Testing
 
+@testable import DockerAPI
 @testable import Orchestration
 
 @Suite struct SchedulerTests {

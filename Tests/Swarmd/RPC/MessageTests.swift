@@ -1,4 +1,3 @@
-import DockerAPI
 import Foundation
 import IPAddresses
 import SeededRandom
@@ -6,6 +5,7 @@ import SwarmModel
 import SwiftProtobuf
 import Testing
 
+@testable import DockerAPI
 @testable import SwarmRPC
 
 /// Encodes values as protocol buffers and decodes them again.

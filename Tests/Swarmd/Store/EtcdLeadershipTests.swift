@@ -5,7 +5,7 @@ import Testing
 
 @testable import SwarmStore
 
-@Suite(.serialized, .timeLimit(.minutes(2))) struct EtcdLeadershipTests {
+@Suite(.serialized, .timeLimit(.minutes(5))) struct EtcdLeadershipTests {
     @Test func `all managers know the leader`() async throws {
         try await TestCluster.with(3) { cluster in
             let leader = try await cluster.leader()

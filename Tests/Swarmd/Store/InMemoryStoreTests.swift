@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Testing
 
+@testable import MemoryStore
 @testable import SwarmStore
 
 @Suite struct InMemoryStoreTests {

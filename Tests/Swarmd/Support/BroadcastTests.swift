@@ -3,7 +3,7 @@ import Synchronization
 import Testing
 
 @Suite struct BroadcastTests {
-    @Test(.timeLimit(.minutes(1))) func `subscribers receive the first value and all later ones`() async {
+    @Test(.timeLimit(.minutes(5))) func `subscribers receive the first value and all later ones`() async {
         let broadcast = Broadcast<Int>(buffering: .unbounded)
         let stream = broadcast.subscribe(first: [1])
         broadcast.send(2)

@@ -1,7 +1,7 @@
 import Foundation
 import LabCore
 import LabFile
-import MachineCore
+import MachineHost
 import Processes
 
 /// A further machine in a student's lab that plays the student's own computer, so that no shell of a student runs on the host.
@@ -88,7 +88,7 @@ public actor StudentWorkstation: Workstation {
     }
 
     private func create(in network: String?) async throws {
-        guard var state = try lab.store.load(lab.name) else { throw LabError("lab \"\(lab.name)\" is not up") }
+        var state = try lab.store.loadUp(lab.name)
         // The lab's checkpoints include the machine, and `lab down` removes it.
         if !state.machines.contains(name) {
             state.machines.append(name)

@@ -5,8 +5,8 @@ import LabFile
 
 struct ClassCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "class", abstract: "Give each student of a class a lab of their own, on one or several computers.",
-        discussion: "Students only need a browser. The trainer sees who is at which exercise.",
+        commandName: "class", abstract: "Give each student of a class a lab of their own, on one or several hosts.",
+        discussion: "Students only need a browser. The instructor sees each student's progress.",
         subcommands: [
             ClassUp.self, ShowClass.self, OpenClass.self, PrintSheet.self, MoveStudents.self, ClassDown.self, ServeClass.self,
             AdviseClass.self,
@@ -28,7 +28,7 @@ extension StoreOptions {
 
 struct ShowClass: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "ls", abstract: "Show who is at which exercise, or list the classes.")
+        commandName: "ls", abstract: "Show each student's progress, or list the classes.")
 
     enum Format: String, ExpressibleByArgument, CaseIterable { case text, csv }
 
@@ -80,13 +80,14 @@ struct ShowClass: AsyncParsableCommand {
 
 struct OpenClass: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "open", abstract: "Show the trainer's page in a browser: who is at which exercise, and their terminals.",
+        commandName: "open", abstract: "Open the instructor's web UI, with each student's progress and terminals.",
         discussion:
-            "It also notes the progress, so that students can go on after a host has failed. Ctrl-C ends it; the class goes on.")
+            "The command also records the progress, so that students can continue after a host has failed. Ctrl-C ends the command, but not the class."
+    )
 
     @OptionGroup var options: StoreOptions
 
-    @Flag(help: "Print the address, and start no browser.")
+    @Flag(help: "Print the URL instead of opening a browser.")
     var noBrowser = false
 
     @Argument(help: "Name of the class.")
@@ -167,7 +168,7 @@ struct ClassDown: AsyncParsableCommand {
 
     @OptionGroup var options: StoreOptions
 
-    @Flag(help: "Forget hosts that do not answer. Their labs stay there.")
+    @Flag(help: "Skip hosts that do not respond. Their labs stay on those hosts.")
     var force = false
 
     @Argument(help: "Name of the class.")

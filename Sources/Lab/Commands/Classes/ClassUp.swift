@@ -6,21 +6,22 @@ import MachineCore
 
 struct ClassUp: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "up", abstract: "Create a lab for each student, and print where they find it.",
+        commandName: "up", abstract: "Create a lab for each student, and print the URLs.",
         discussion: """
-            Repeat the command to add students or hosts, or after a host was restarted: students who are there keep their keys and labs. \
-            Pages use a certificate of their own, so browsers warn once; --certificate names one that the browsers know.
+            Repeat the command to add students or hosts, or after a host was restarted: existing students keep their keys and labs. \
+            Browsers do not trust the default certificate of the web UI, and warn once; --certificate names a trusted one.
             """)
 
     @OptionGroup var options: StoreOptions
 
     @Option(
-        help: ArgumentHelp("How many, or their names: 12, anna,bob, or a file with a name on each line.", valueName: "students"))
+        help: ArgumentHelp(
+            "The number of students, or their names: 12, anna,bob, or a file with a name on each line.", valueName: "students"))
     var students: String?
 
     @Option(
         help: ArgumentHelp(
-            "The computers for the labs, separated by commas. (default: those of lab host, or this one)", valueName: "hosts"))
+            "The hosts for the labs, separated by commas. (default: the hosts of lab host ls, or this host)", valueName: "hosts"))
     var hosts: String?
 
     @Option(help: "Name of the class. (default: that of the lab)")
@@ -40,15 +41,15 @@ struct ClassUp: AsyncParsableCommand {
 
     @Flag(
         help: """
-            Create containers instead of virtual machines. Students can then become root of the hosts. \
+            Create containers instead of virtual machines. Students can then become root on the hosts. \
             (default: after asking, where virtual machines would be emulated; never with MACHINE_LIGHT=0)
             """)
     var light = false
 
-    @Flag(help: "Begin although the hosts have too little memory or too few processors.")
+    @Flag(help: "Start even if the hosts have too little RAM or too few CPUs.")
     var overcommit = false
 
-    @Option(help: ArgumentHelp("The pages' certificate: a PEM file on each host.", valueName: "file"))
+    @Option(help: ArgumentHelp("The certificate of the web UI, as a PEM file on each host.", valueName: "file"))
     var certificate: String?
 
     @Option(help: ArgumentHelp("The key of the certificate, on each host.", valueName: "file"))

@@ -5,6 +5,7 @@ import LabCore
 import LabFile
 import LabPage
 import MachineCore
+import MachineHost
 
 struct ServeClass: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -12,7 +13,8 @@ struct ServeClass: AsyncParsableCommand {
         discussion: """
             lab class up starts this command on each host. It follows the class's roster until lab class down removes that. The labs \
             remain when the command is interrupted, and it continues with them when it starts again.
-            """)
+            """,
+        shouldDisplay: false)
 
     @OptionGroup var options: LabOptions
 

@@ -7,10 +7,10 @@ import SwarmlabVersion
 
 struct HostCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "host", abstract: "Use other computers for labs, through SSH.",
+        commandName: "host", abstract: "Manage the remote hosts that run labs over SSH.",
         discussion: """
-            lab --host NAME runs any command there. A new lab for which no host is named goes to the one with the most free memory and \
-            processors; add localhost to use this computer, too.
+            lab --host NAME runs any command on a remote host. Without --host, a new lab goes to the host with the most free RAM and \
+            CPUs; add localhost to use this host, too.
             """,
         subcommands: [AddHost.self, ListHosts.self, RemoveHost.self], defaultSubcommand: ListHosts.self)
 
@@ -30,7 +30,7 @@ extension RemoteHost: ExpressibleByArgument {
 struct AddHost: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "add",
-        abstract: "Check another computer, install or update Swarmlab there after asking, and use it for labs.")
+        abstract: "Add a remote host for labs, and offer to install or update Swarmlab there.")
 
     @Option(
         parsing: .upToNextOption,
@@ -41,7 +41,7 @@ struct AddHost: AsyncParsableCommand {
     @Flag(name: [.short, .long], help: "Install without asking.")
     var yes = false
 
-    @Argument(help: "The computer as for ssh: NAME, USER@NAME, or an alias.")
+    @Argument(help: "The host as you name it for ssh: NAME, USER@NAME, or an alias.")
     var host: RemoteHost
 
     func run() async throws {
@@ -82,7 +82,7 @@ struct AddHost: AsyncParsableCommand {
 
 struct ListHosts: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "ls", abstract: "List the computers for labs, and what they have free.")
+        commandName: "ls", abstract: "List the hosts for labs with their free resources.")
 
     func run() async throws {
         let settings = try HostCommand.settings()
@@ -117,11 +117,11 @@ struct ListHosts: AsyncParsableCommand {
 
 struct RemoveHost: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rm", abstract: "No longer use a computer, and forget its labs, which stay there.")
+        commandName: "rm", abstract: "Remove a host from the list. Its labs stay on that host.")
 
     @OptionGroup var options: StoreOptions
 
-    @Argument(help: "The computer, as lab host ls prints it.")
+    @Argument(help: "The host, as lab host ls prints it.")
     var host: RemoteHost
 
     func run() async throws {

@@ -7,7 +7,7 @@ struct CreateCheckpoint: LabVerb {
         commandName: "checkpoint", abstract: "Save the state of all machines of a lab under a name.",
         usage: "lab checkpoint [<lab>] <name> [--replace] [--when-idle] [--with-memory]",
         discussion:
-            "A checkpoint holds memory, devices and disks, all from the same instant. The machines keep running. Return to it with lab rewind. Light machines save only their files."
+            "A checkpoint holds RAM, devices and disks, all from the same instant. The machines keep running. Return to it with lab rewind. Light machines save only their files."
     )
 
     @OptionGroup var options: LabOptions
@@ -15,10 +15,10 @@ struct CreateCheckpoint: LabVerb {
     @Flag(help: "Replace an existing checkpoint with the same name.")
     var replace = false
 
-    @Flag(help: "Wait until the machines have nothing to do, for at most 15 s. A rewind then takes less time.")
+    @Flag(help: "Wait until the machines are idle, for at most 15 s. A rewind then takes less time.")
     var whenIdle = false
 
-    @Flag(help: "Fail for light machines, whose memory cannot be saved.")
+    @Flag(help: "Fail for light machines, whose RAM cannot be saved.")
     var withMemory = false
 
     @Argument(help: "Optional lab, then the name of the new checkpoint.")

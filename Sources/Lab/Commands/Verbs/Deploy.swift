@@ -19,7 +19,7 @@ struct Deploy: LabVerb {
         completion: .file(extensions: ["yaml", "yml"]))
     var files: [String]
 
-    @Option(help: "Name of the stack. (default: that in the file, or of its folder)")
+    @Option(help: "Name of the stack. (default: the name in the file, or the name of its directory)")
     var name: String?
 
     @Option(help: ArgumentHelp("Time limit for the services to start. (default: 5m)", valueName: "time"))

@@ -44,7 +44,7 @@ struct Env: LabVerb {
         {
             return manager.name
         }
-        throw LabError("lab \"\(workspace.name)\" is not up (lab up)")
+        throw workspace.store.notUp(workspace.name)
     }
 
     /// Returns the variables that exempt the machines from the user's proxy; none without a proxy.

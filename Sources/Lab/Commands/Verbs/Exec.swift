@@ -13,7 +13,8 @@ struct Exec: LabVerb {
 
     @OptionGroup var options: LabOptions
 
-    @Option(help: ArgumentHelp("all, managers, workers, or names separated by commas; * and ? match.", valueName: "machines"))
+    @Option(
+        help: ArgumentHelp("all, managers, workers, or names separated by commas; * and ? are wildcards.", valueName: "machines"))
     var on = "all"
 
     @Option(help: ArgumentHelp("Time limit for the command. (default: 1h)", valueName: "time"))
@@ -50,7 +51,7 @@ struct Exec: LabVerb {
         let machines = try await workspace.machines()
         try workspace.checkAwake(machines)
         let present = Set(machines.map(\.name))
-        guard !present.isEmpty else { throw LabError("lab \"\(workspace.name)\" is not up (lab up)") }
+        guard !present.isEmpty else { throw workspace.store.notUp(workspace.name) }
         return wanted.filter(present.contains)
     }
 }

@@ -3,7 +3,7 @@ import LabFile
 
 struct FaultCommand: LabVerb {
     static let configuration = CommandConfiguration(
-        commandName: "fault", abstract: "Let machines, connections, processes, disks or clocks fail.",
+        commandName: "fault", abstract: "Inject a fault into machines, connections, processes, disks or clocks.",
         usage: Fault.Verb.allCases.map {
             "lab fault [<lab>] \($0.rawValue) \($0.kind.help.usage)\($0.lasts ? " [--for <time>]" : "")"
         }
@@ -11,8 +11,7 @@ struct FaultCommand: LabVerb {
         discussion: """
             \(Terminal.table(Fault.Verb.allCases.map { [$0.rawValue, $0.kind.help.summary] }))
 
-            The machines themselves end the faults after the time of --for, whatever happens to this computer. Faults add up, and lab status \
-            lists them. This computer still reaches the machines.
+            The machines themselves end the faults after the time of --for, whatever happens to lab. Several faults can be active at once, and lab status lists them. The host can still reach the machines during a fault.
 
             Machines are names, or all, managers, workers.
             """)

@@ -6,9 +6,9 @@ import Synchronization
 
 struct Forward: LabVerb {
     static let configuration = CommandConfiguration(
-        abstract: "Let the published ports of a lab answer at localhost, until Ctrl-C.",
+        abstract: "Forward the published ports of a lab to localhost, until Ctrl-C.",
         discussion:
-            "Follows the swarm: ports of new services are added. Ports below 1024 become port + 8000, and taken ones any free port."
+            "The ports of new services are added automatically. A port below 1024 is forwarded from its number plus 8000. If a local port is in use, a free one is chosen."
     )
 
     @OptionGroup var options: LabOptions
@@ -24,9 +24,7 @@ struct Forward: LabVerb {
 
     func run() async throws {
         let workspace = try await options.workspace(lab)
-        guard try options.store.load(workspace.name) != nil else {
-            throw LabError("lab \"\(workspace.name)\" is not up: \(workspace.command("up"))")
-        }
+        try options.store.loadUp(workspace.name)
         var known: [Int: String] = [:]
         var relays: [Int: Task<Void, any Error>] = [:]
         defer { for relay in relays.values { relay.cancel() } }

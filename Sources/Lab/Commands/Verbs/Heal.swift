@@ -4,7 +4,7 @@ import LabFile
 
 struct Heal: LabVerb {
     static let configuration = CommandConfiguration(
-        abstract: "End the faults in force.", discussion: "Machines that are off stay off: lab fault start starts them.")
+        abstract: "End the active faults.", discussion: "Machines that are off stay off: lab fault start starts them.")
 
     @OptionGroup var options: LabOptions
 
@@ -14,7 +14,7 @@ struct Heal: LabVerb {
     @Option(help: ArgumentHelp("End only the fault with this name.", valueName: "name"))
     var name: String?
 
-    @Flag(help: "Exit with 1 if no such fault is in force any more.")
+    @Flag(help: "Exit with status 1 if no such fault was active.")
     var check = false
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
@@ -26,9 +26,9 @@ struct Heal: LabVerb {
         let lab = try await options.workspace(lab)
         var fault = try Fault(.heal, on.map { try MachineSelection($0).machines(of: lab.topology) } ?? [])
         fault.name = name
-        let wasInForce = FaultList(lab).hasFault(on: fault.machines, named: name)
+        let isMissing = try check && !FaultList(lab).hasFault(on: fault.machines, named: name)
         try await fault.apply(to: lab)
-        guard check, !wasInForce else { return }
+        guard isMissing else { return }
         Terminal.printError("no such fault was in force any more")
         throw ExitCode(1)
     }

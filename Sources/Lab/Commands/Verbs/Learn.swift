@@ -24,7 +24,7 @@ struct Learn: LabVerb {
     @Flag(help: "Show the lesson in a browser instead of this terminal. Without a lesson, show the whole course.")
     var page = false
 
-    @Flag(help: "Get a swarm with a symptom: find the cause, and repair it.")
+    @Flag(help: "Start with a broken swarm, whose problem you diagnose and repair.")
     var broken = false
 
     /// Shows the lesson in this terminal. `lab learn` starts itself with this option, inside of tmux.

@@ -1,12 +1,11 @@
 import ArgumentParser
 import Foundation
 import LabCore
-import MachineCore
 
 struct List: LabVerb {
     static let configuration = CommandConfiguration(
-        commandName: "ls", abstract: "List the labs that are up, here and on the computers of lab host.",
-        discussion: "lab up starts a lab that is stopped, for example after a restart of this computer.")
+        commandName: "ls", abstract: "List the labs that are up, on this host and on remote hosts.",
+        discussion: "lab up starts a lab that is stopped, for example after a reboot of the host.")
 
     @OptionGroup var options: LabOptions
 

@@ -2,15 +2,14 @@ import ArgumentParser
 import Foundation
 import LabCore
 import LabFile
-import MachineCore
 
 struct Load: LabVerb {
     static let configuration = CommandConfiguration(
-        abstract: "Make images of this computer available to the machines.",
+        abstract: "Make images of this host available to the machines.",
         discussion: """
             Machines pull the images by the names under which you have built them. Repeat the command after each build. With --lab, or \
-            with an --instance that has labs, the images belong to these labs and end with them. Otherwise all your labs get them, \
-            until --remove.
+            with an --instance that has labs, the images belong to these labs and are removed with them. Otherwise all your labs can \
+            pull the images until you run lab load --remove.
             """)
 
     @OptionGroup var options: LabOptions
@@ -21,7 +20,7 @@ struct Load: LabVerb {
     @Flag(help: "List the loaded images.")
     var list = false
 
-    @Flag(help: "Forget the loaded images of these names. Machines keep what they have pulled.")
+    @Flag(help: "Remove the loaded images with these names. Machines keep the copies that they have pulled.")
     var remove = false
 
     @Argument(help: "Images of the local Docker or Podman, or archives of docker save.", completion: .file(extensions: ["tar"]))

@@ -7,7 +7,8 @@ struct Logs: LabVerb {
 
     @OptionGroup var options: LabOptions
 
-    @Option(help: ArgumentHelp("all, managers, workers, or names separated by commas; * and ? match.", valueName: "machines"))
+    @Option(
+        help: ArgumentHelp("all, managers, workers, or names separated by commas; * and ? are wildcards.", valueName: "machines"))
     var on = "all"
 
     @Option(name: [.customShort("n"), .long], help: "Number of lines per machine.")

@@ -4,16 +4,16 @@ import LabFile
 
 struct Open: LabVerb {
     static let configuration = CommandConfiguration(
-        abstract: "Show a lab in a browser, while it works.",
+        abstract: "Open the web UI of a running lab in a browser.",
         discussion: """
-            The page shows machines, tasks and answers at the published ports, has a terminal for each machine, and can cut power and \
-            connections. lab learn --page shows a lesson beside them.
+            The web UI shows machines, tasks and the responses of published ports. It has a terminal for each machine, and can cut \
+            power and connections. lab learn --page adds a lesson to it.
             """)
 
     @OptionGroup var options: LabOptions
     @OptionGroup var page: PageOptions
 
-    @Option(help: "Language of the page, such as en or fr. (default: that of the terminal)")
+    @Option(help: "Language of the web UI, such as en or fr. (default: that of the terminal)")
     var language: String?
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
@@ -23,9 +23,7 @@ struct Open: LabVerb {
 
     func run() async throws {
         let workspace = try await options.workspace(lab)
-        guard try options.store.load(workspace.name) != nil else {
-            throw LabError("lab \"\(workspace.name)\" is not up: \(workspace.command("up"))")
-        }
+        try options.store.loadUp(workspace.name)
         let chosen = language ?? LocalizedText.language(of: ProcessInfo.processInfo.environment)
         try await page.serve(workspace, in: options.store, language: chosen, hasLesson: false)
     }

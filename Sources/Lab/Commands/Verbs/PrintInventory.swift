@@ -6,8 +6,8 @@ struct PrintInventory: LabVerb {
     static let configuration = CommandConfiguration(
         commandName: "inventory", abstract: "Print the machines as an Ansible inventory, with the groups managers and workers.",
         discussion: """
-            lab inventory > inventory.yaml; ansible -i inventory.yaml all -m ping. Testinfra reads it, too. The machines have other \
-            addresses after the next lab up.
+            lab inventory > inventory.yaml; ansible -i inventory.yaml all -m ping. Testinfra reads the inventory, too. Print it again \
+            after you recreate the lab, because the addresses may change.
             """)
 
     @OptionGroup var options: LabOptions

@@ -3,9 +3,9 @@ import LabCore
 
 struct Pull: LabVerb {
     static let configuration = CommandConfiguration(
-        abstract: "Fetch the images of a lab, so that it works without the internet later.",
+        abstract: "Download the images of a lab, so that it can run offline later.",
         discussion: """
-            The images of Docker Hub go into a cache that all labs of this computer share, and stay there. Exit status 1 if an \
+            The images of Docker Hub are kept in a cache that all labs of this host share. Exit status 1 if an \
             image cannot be fetched.
             """)
 

@@ -5,7 +5,7 @@ struct Resume: LabVerb {
     static let configuration = CommandConfiguration(
         abstract: "Resume a suspended lab.",
         discussion:
-            "Returns when the swarm has recovered: all nodes ready and all managers reachable that were so before, and one leader."
+            "The command returns when the swarm has recovered: the nodes and managers that were healthy are healthy again, and there is one leader."
     )
 
     @OptionGroup var options: LabOptions

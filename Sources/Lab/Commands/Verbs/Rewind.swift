@@ -5,8 +5,8 @@ struct Rewind: LabVerb {
     static let configuration = CommandConfiguration(
         abstract: "Return all machines of a lab to a checkpoint.", usage: "lab rewind [<lab>] <name>",
         discussion: """
-            Discards everything since the checkpoint, and keeps the checkpoint. Returns when the swarm has recovered: all nodes \
-            ready and all managers reachable that were so before, and one leader.
+            Discards everything since the checkpoint, and keeps the checkpoint. The command returns when the swarm has recovered: the \
+            nodes and managers that were healthy are healthy again, and there is one leader.
             """)
 
     @OptionGroup var options: LabOptions

@@ -31,7 +31,8 @@ struct Run: LabVerb {
 
     @Option(
         help: ArgumentHelp(
-            "For each failed step, write logs, tasks and a picture of the cluster to a folder in this one.", valueName: "folder"),
+            "For each failed step, write logs, tasks and a diagram of the cluster to a subdirectory of this directory.",
+            valueName: "folder"),
         completion: .directory)
     var artifacts: String?
 
@@ -48,7 +49,7 @@ struct Run: LabVerb {
     @Option(
         parsing: .upToNextOption,
         help: ArgumentHelp(
-            "Then run these scripts on this computer, such as 'tests/*.sh', each from the state that the steps have left.",
+            "After the steps, run these scripts on the host, such as 'tests/*.sh'. Each script starts from the state that the steps have left.",
             valueName: "scripts"),
         completion: .file(extensions: ["sh"]))
     var each: [String] = []
@@ -56,7 +57,7 @@ struct Run: LabVerb {
     @Option(help: ArgumentHelp("Run only steps whose name matches this regular expression.", valueName: "pattern"))
     var step: String?
 
-    @Flag(help: "Leave out the typical mistakes of a lesson.")
+    @Flag(help: "Do not test the typical mistakes that a lesson describes.")
     var noMistakes = false
 
     @Flag(help: "Create a checkpoint before each step, named step-1, step-2 and so on. Implies --keep.")

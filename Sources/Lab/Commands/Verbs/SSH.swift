@@ -9,7 +9,7 @@ struct SSH: LabVerb {
 
     @OptionGroup var options: LabOptions
 
-    @Flag(help: "Open a shell of root.")
+    @Flag(help: "Open a root shell.")
     var root = false
 
     // Two arguments instead of a list, because ArgumentParser allows nothing after a list.

@@ -3,10 +3,10 @@ import LabFile
 
 struct SSHConfiguration: LabVerb {
     static let configuration = CommandConfiguration(
-        commandName: "ssh-config", abstract: "Print settings with which ssh, Docker and editors reach the machines.",
+        commandName: "ssh-config", abstract: "Print an SSH configuration for the machines, for ssh, Docker and editors.",
         discussion: """
-            lab ssh-config > config; ssh -F config worker-1. In ~/.ssh/config, "Include" makes docker -H ssh://worker-1 and editors find \
-            them, too. The machines have other addresses after the next lab up.
+            lab ssh-config > config; ssh -F config worker-1. In ~/.ssh/config, "Include" lets docker -H ssh://worker-1 and editors \
+            find the machines, too. Print the configuration again after you recreate the lab, because the addresses may change.
             """)
 
     @OptionGroup var options: LabOptions

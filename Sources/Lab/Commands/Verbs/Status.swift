@@ -20,7 +20,7 @@ struct Status: LabVerb {
 
     func run() async throws {
         let workspace = try await options.workspace(lab)
-        let faults = FaultList(workspace).all()
+        let faults = try FaultList(workspace).all()
         let snapshot = try await LabSnapshot.capture(workspace)
         switch format {
         case .table:

@@ -4,13 +4,13 @@ import LabCompose
 import LabCore
 import LabFile
 import LabSurvival
-import MachineCore
+import MachineModel
 
 struct Try: LabVerb {
     static let configuration = CommandConfiguration(
         abstract: "Run a Compose file on a swarm of its own, and report whether every service starts.",
         discussion: """
-            Creates a manager and two workers, loads the images that are on this computer, deploys the file as a stack, and removes \
+            Creates a manager and two workers, loads the images that are on this host, deploys the file as a stack, and removes \
             everything afterwards. Exit status: 0 if all services run, 1 if not, 2 if the file cannot be deployed.
 
             With --survive, the swarm has three managers, and the exit status is also 1 if a service never comes back, loses its data, \

@@ -5,11 +5,11 @@ import LabFile
 struct Wait: LabVerb {
     static let configuration = CommandConfiguration(
         abstract: "Wait until a service runs steadily.", usage: "lab wait [<options>] [<lab>] <service>",
-        discussion: "Exit status: 0 if it runs, 1 if not, 2 if no manager answers.")
+        discussion: "Exit status: 0 if it runs, 1 if not, 2 if no manager responds.")
 
     @OptionGroup var options: LabOptions
 
-    @Option(help: "The number of running tasks. (default: what the service asks for)")
+    @Option(help: "The number of running tasks. (default: the replicas of the service)")
     var replicas: UInt16?
 
     @Option(help: ArgumentHelp("Time limit for the tasks to start. (default: 1m)", valueName: "time"))
@@ -30,9 +30,7 @@ struct Wait: LabVerb {
         let progress = ProgressPrinter(file: "")
         defer { progress.finish() }
         let lab = try await options.workspace(lab) { progress($0) }
-        guard try options.store.load(lab.name) != nil else {
-            throw LabError("lab \"\(lab.name)\" is not up (\(lab.command("up")))")
-        }
+        try options.store.loadUp(lab.name)
         let goal = ServiceGoal(names[names.count - 1], replicas: replicas.map(Int.init))
         var wait = ServiceWait(lab, for: .services([goal]), timeout: timeout?.duration ?? .seconds(60))
         let status = try await wait.run()

@@ -5,23 +5,25 @@ import LabFile
 
 struct WriteEvidence: LabVerb {
     static let configuration = CommandConfiguration(
-        commandName: "evidence", abstract: "Write logs, tasks and a picture of the cluster to a new folder, and print its path.",
+        commandName: "evidence",
+        abstract: "Write logs, tasks and a diagram of the cluster to a new directory, and print its path.",
         discussion: """
-            For test programs: call it when a test has failed. lab run --artifacts does the same for each failed step. The folder has \
-            failure.txt, swarm.txt, cluster.svg, and a log for each machine.
+            Call this command from a test program when a test has failed. lab run --artifacts does the same for each failed step. The \
+            directory has failure.txt, swarm.txt, cluster.svg, and a log for each machine.
             """)
 
     @OptionGroup var options: LabOptions
 
     @Option(
-        help: ArgumentHelp("The place of the new folder.", valueName: "folder"), completion: .directory)
+        help: ArgumentHelp("The parent of the new directory.", valueName: "folder"), completion: .directory)
     var artifacts = "."
 
     @Option(
-        help: ArgumentHelp("Name of the failed test, for the folder and the checkpoint. (default: the lab's)", valueName: "text"))
+        help: ArgumentHelp(
+            "Name of the failed test, for the directory and the checkpoint. (default: the name of the lab)", valueName: "text"))
     var name: String?
 
-    @Option(help: ArgumentHelp("The part of the logs to write. (default: 10m)", valueName: "time"))
+    @Option(help: ArgumentHelp("Write the logs of this period, up to now. (default: 10m)", valueName: "time"))
     var since: TimeArgument?
 
     @Flag(help: "First save all machines in a checkpoint, and print the command that returns to it.")
@@ -35,9 +37,7 @@ struct WriteEvidence: LabVerb {
     func run() async throws {
         let start = Date() - (since?.duration ?? .seconds(600)).seconds
         let workspace = try await options.workspace(lab)
-        guard try options.store.load(workspace.name) != nil else {
-            throw LabError("lab \"\(workspace.name)\" is not up (lab up)")
-        }
+        try options.store.loadUp(workspace.name)
         let lock = checkpoint ? try options.store.lock(workspace.name) : nil
         defer { lock?.release() }
         let folder = URL(filePath: artifacts, directoryHint: .isDirectory).absoluteURL

@@ -1,4 +1,4 @@
-import MachineCore
+import MachineHost
 import Processes
 
 /// Waits until machines have nothing to do. After a start, engines and nodes still work for a while, and a checkpoint during this time would

@@ -72,7 +72,7 @@ public struct LabCheckpoints: Sendable {
             lab.events(.note("Light machines save their files, but not their memory: a rewind is a start after a power failure"))
         }
         if whenIdle, !state.isLight { await IdleWait(fleet: lab.fleet)(running) }
-        let faults = FaultList(lab).all()
+        let faults = try FaultList(lab).all()
         if !faults.isEmpty {
             let names = faults.map(\.fault.description).joined(separator: "; ")
             lab.events(.note("The checkpoint includes the faults in force, which continue after a rewind: \(names)"))

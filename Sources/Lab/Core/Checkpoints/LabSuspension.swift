@@ -45,7 +45,7 @@ public struct LabSuspension: Sendable {
         // A second attempt keeps the health recorded by the first, because some nodes are already suspended.
         if !isPartly || state.suspension == nil {
             // During a fault, the swarm need not become healthy.
-            state.suspension = Suspension(swarm: FaultList(lab).all().isEmpty ? try await SwarmHealth.capture(lab) : nil)
+            state.suspension = try await Suspension(swarm: FaultList(lab).all().isEmpty ? SwarmHealth.capture(lab) : nil)
         }
         try lab.store.save(state)
         for machine in running { lab.events(.machine(machine, "suspending")) }
@@ -68,7 +68,7 @@ public struct LabSuspension: Sendable {
     /// - Throws: ``LabError`` if machines are stopped rather than suspended, or if the swarm does not recover in time.
     public func resume() async throws -> Outcome {
         let start = SuspendingClock.now
-        _ = try lab.store.loadUp(lab.name)
+        try lab.store.loadUp(lab.name)
         try await LabCheckpoints(lab).removeIncomplete()
         let machines = try await lab.machines()
         let suspended = machines.filter(\.isSuspended).map(\.name)

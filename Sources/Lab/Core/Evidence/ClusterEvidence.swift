@@ -1,6 +1,6 @@
 import Foundation
 import LabFile
-import MachineCore
+import MachineHost
 import Processes
 
 /// Writes what the machines of a lab know: their journals, the swarm, and a picture.
@@ -66,26 +66,13 @@ struct ClusterEvidence: Sendable {
     /// reports them. Writes the logs of the services.
     private func swarm(_ machines: [FleetMachine], _ folder: URL) async -> String {
         // Does not wait for the others, because the tasks change meanwhile.
-        let (manager, reasons) = await withTaskGroup(of: (FleetMachine, String?).self) { group in
-            for machine in machines {
-                group.addTask {
-                    do {
-                        let result = try await run("docker node ls", on: machine)
-                        return (machine, result.succeeded ? nil : result.errorText.trimmed)
-                    } catch { return (machine, "\(error)") }
-                }
-            }
-            var reasons: [String] = []
-            for await (machine, reason) in group {
-                guard let reason else {
-                    group.cancelAll()
-                    return (machine as FleetMachine?, reasons)
-                }
-                reasons.append("    \(machine.name): \(reason)\n")
-            }
-            return (nil, reasons)
+        let search = await ManagerSearch(among: machines) { machine in
+            let result = try await run("docker node ls", on: machine)
+            guard result.succeeded else { throw LabError(result.errorText.trimmed) }
         }
-        guard let manager else { return "No manager answers:\n" + reasons.sorted().joined() }
+        guard let manager = search.manager else {
+            return "No manager answers:\n" + search.problems.map { "    \($0)\n" }.joined()
+        }
         let commands = [
             "docker node ls", "docker service ls", "docker service ls --quiet | xargs -r docker service ps --no-trunc",
         ]

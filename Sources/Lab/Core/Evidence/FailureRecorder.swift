@@ -14,15 +14,6 @@ public struct FailureRecorder: Sendable {
         }
     }
 
-    /// The saved traces of a failure.
-    public struct Record: Sendable, Equatable {
-        public var folder: URL?
-        /// The command that returns to the instant of the failure.
-        public var rewind: String?
-        /// The reasons why something is missing.
-        public var notes: [String] = []
-    }
-
     let lab: Workspace
     let options: Options
 
@@ -36,8 +27,8 @@ public struct FailureRecorder: Sendable {
     ///   - text: the report of the failure.
     ///   - since: the time when the step or test began.
     /// - Throws: `CancellationError` only. Files that were written until then remain.
-    public func record(_ name: String, text: String, since: Date) async throws -> Record {
-        var record = Record()
+    public func record(_ name: String, text: String, since: Date) async throws -> FailureRecord {
+        var record = FailureRecord()
         if options.savesMachines { try await save(name, &record) }
         guard let artifacts = options.artifacts else { return record }
         do {
@@ -65,7 +56,7 @@ public struct FailureRecorder: Sendable {
         try Data(text.utf8).write(to: file, options: .atomic)
     }
 
-    private func save(_ name: String, _ record: inout Record) async throws {
+    private func save(_ name: String, _ record: inout FailureRecord) async throws {
         guard !lab.topology.isLight else {
             record.notes.append(
                 "Containers cannot save their memory. The machines stay as the failure left them: \(lab.command("open"))")

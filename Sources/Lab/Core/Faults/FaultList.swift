@@ -1,7 +1,7 @@
 import Foundation
 import IPAddresses
 import LabFile
-import MachineCore
+import MachineHost
 import Synchronization
 
 /// The faults in force in a lab, in `<store>/labs/NAME.faults`. The machines themselves end them in time, whatever happens to this program.
@@ -14,14 +14,24 @@ public struct FaultList: Sendable {
     public init(_ lab: Workspace) { self.lab = lab }
 
     /// The faults in force, in the order in which they began.
-    public func all(now: Date = Date()) -> [ActiveFault] {
-        guard let data = try? Data(contentsOf: lab.store.faultFile(lab.name)) else { return [] }
-        return ((try? JSONDecoder().decode([ActiveFault].self, from: data)) ?? []).filter { $0.end > now }
+    ///
+    /// - Throws: ``LabError`` if the list exists, but cannot be read.
+    public func all(now: Date = Date()) throws -> [ActiveFault] {
+        let file = lab.store.faultFile(lab.name)
+        guard FileManager.default.fileExists(atPath: file.path) else { return [] }
+        do {
+            return try JSONDecoder().decode([ActiveFault].self, from: Data(contentsOf: file)).filter { $0.end > now }
+        } catch {
+            let reason = error is DecodingError ? "it is damaged" : error.localizedDescription
+            throw LabError(
+                "cannot read the faults of lab \"\(lab.name)\" in \(file.path): \(reason). "
+                    + "\(lab.command("heal")) ends all faults, and writes a new list")
+        }
     }
 
     /// Returns true if a fault is in force on one of `machines`. An empty list stands for all machines.
-    public func hasFault(on machines: [String], named name: String? = nil) -> Bool {
-        all().map(\.fault).contains { fault in
+    public func hasFault(on machines: [String], named name: String? = nil) throws -> Bool {
+        try all().map(\.fault).contains { fault in
             (name == nil || fault.name == name)
                 && (machines.isEmpty || (fault.machines + fault.ends(among: names)).contains(where: machines.contains))
         }
@@ -67,15 +77,16 @@ public struct FaultList: Sendable {
     /// - Parameter name: ends only the faults with this name.
     public func heal(_ machines: [String] = [], named name: String? = nil) async throws {
         try await exclusively {
-            let before = all()
+            let isEverything = machines.isEmpty && name == nil
+            // The end of all faults needs no list, so it also repairs a damaged one.
+            let before = isEverything ? [] : try all()
             let after = before.compactMap { entry -> ActiveFault? in
                 guard name == nil || entry.fault.name == name else { return entry }
                 guard !machines.isEmpty, let rest = entry.fault.without(machines, among: names) else { return nil }
                 return ActiveFault(fault: rest, end: entry.end)
             }
             try save(after)
-            // Without a name, also machines that have faults which the list has lost.
-            let healed = machines.isEmpty && name == nil ? names : []
+            let healed = isEverything ? names : []
             let changed = before.filter { !after.contains($0) }.map(\.fault)
             try await update(changed.reduce(into: Set(healed + machines)) { $0.formUnion($1.machines + $1.ends(among: names)) })
         }
@@ -83,13 +94,13 @@ public struct FaultList: Sendable {
 
     /// Puts machines that have started again into the state that the faults in force demand.
     func renew(_ machines: [String]) async throws {
-        guard !all().isEmpty else { return }
+        guard try !all().isEmpty else { return }
         try await exclusively { try await update(Set(machines)) }
     }
 
     /// Continues the faults that machines had when they were saved, for the rest of their time.
     func restore(_ entries: [ActiveFault], savedAt time: Date) async throws {
-        guard !entries.isEmpty || !all().isEmpty else { return }
+        guard try !entries.isEmpty || !all().isEmpty else { return }
         let pause = Date().timeIntervalSince(time)
         try await exclusively {
             try save(entries.map { ActiveFault(fault: $0.fault, end: $0.end + pause) })
@@ -100,7 +111,7 @@ public struct FaultList: Sendable {
 
     /// Runs `body` when no other program changes the list, or the machines' state.
     private func exclusively(_ body: () async throws -> Void) async throws {
-        _ = try lab.store.loadUp(lab.name)
+        try lab.store.loadUp(lab.name)
         try await betweenCheckpoints {
             let lock = try await LabLock.waiting(limit: .seconds(300), for: { try lab.store.lockFaults(lab.name) })
             defer { lock.release() }
@@ -124,7 +135,8 @@ public struct FaultList: Sendable {
         let present = try await lab.machines()
         let addresses = present.reduce(into: [:]) { $0[$1.name] = $1.address.flatMap { IPv4Address($0) }?.description }
         let further = present.reduce(into: [:]) { $0[$1.name] = $1.furtherAddresses.compactMap { IPv4Address($0)?.description } }
-        let (faults, names) = (all(), names)
+        let faults = try all()
+        let names = names
         try await run(on: machines) { name in
             (["begin"], FaultPlan(of: name, faults: faults, machines: names, addresses: addresses, further: further, now: Date()))
         }

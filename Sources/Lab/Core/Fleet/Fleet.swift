@@ -1,5 +1,6 @@
 import Foundation
-import MachineCore
+import MachineModel
+import MachineRegistry
 import Processes
 
 /// Receives the output of a running command as it arrives, on any thread.

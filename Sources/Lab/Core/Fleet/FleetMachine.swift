@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 
 /// The current state of a machine.
 public struct FleetMachine: Sendable, Equatable {

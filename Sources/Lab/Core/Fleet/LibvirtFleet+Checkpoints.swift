@@ -1,5 +1,3 @@
-import MachineCore
-
 extension LibvirtFleet {
     public func suspend(_ names: [String]) async throws {
         await disconnect(names)

@@ -1,5 +1,8 @@
 import Foundation
 import MachineCore
+import MachineHost
+import MachineModel
+import MachineRegistry
 import Processes
 
 /// The machines of one store, on libvirt.

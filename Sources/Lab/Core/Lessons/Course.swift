@@ -1,6 +1,6 @@
 import Foundation
 import LabFile
-import MachineCore
+import MachineHost
 
 /// The shipped lessons in order, with a learner's progress.
 public struct Course: Sendable {

@@ -1,6 +1,5 @@
 import Foundation
 import LabFile
-import MachineCore
 
 /// Guides a learner through the steps of a lab that is up. Knows no user interface: it publishes a ``LessonView`` after every change and
 /// obeys commands.

@@ -1,5 +1,5 @@
 import LabFile
-import MachineCore
+import MachineHost
 
 /// Removes a lab: its machines, checkpoints and state.
 public struct LabDown: Sendable {

@@ -1,6 +1,6 @@
 import Foundation
 import LabFile
-import MachineCore
+import MachineHost
 import Synchronization
 
 /// Brings a lab up: creates, starts or resumes its machines and forms the swarm. Machines and nodes that match the lab file

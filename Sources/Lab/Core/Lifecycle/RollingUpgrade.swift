@@ -1,7 +1,7 @@
 import DockerAPI
 import Foundation
 import LabFile
-import MachineCore
+import MachineModel
 
 /// Changes the engines of a lab as an operator would: drains a node, upgrades it, waits for the swarm, and activates it again. Meanwhile
 /// it asks the published ports, as a load balancer in front of the other nodes would.

@@ -2,7 +2,7 @@ import DockerAPI
 import DockerAPIClient
 import Foundation
 import LabFile
-import MachineCore
+import MachineHost
 
 /// Forms the swarm of a lab, or repairs one that differs from the lab file.
 struct SwarmFormation: Sendable {

@@ -133,7 +133,7 @@ public struct LabRunner: Sendable {
     }
 
     /// - Throws: `CancellationError` only.
-    private func record(_ result: StepResult, since: Date) async throws -> FailureRecorder.Record? {
+    private func record(_ result: StepResult, since: Date) async throws -> FailureRecord? {
         guard options.failures.savesMachines || options.failures.artifacts != nil else { return nil }
         let head = "Lab \"\(lab.name)\", step \(result.number): \(result.name)\n\(result.place(in: lab.file))"
         let command = result.command.isEmpty ? "" : "$ \(result.command)\n\(result.output)"

@@ -1,5 +1,5 @@
 import Foundation
-import MachineCore
+import MachineModel
 
 /// The results of all steps.
 public struct RunReport: Sendable, Equatable {

@@ -1,15 +1,5 @@
 import LabFile
 
-/// A check that does not hold, and why.
-struct UnmetCheck: Sendable, Equatable {
-    /// For the author of the lesson.
-    var reason: Mismatch
-    /// For the learner. It may refer to variables.
-    var message: LocalizedText
-    /// The last line that the check's command has printed.
-    var output = ""
-}
-
 extension StepRunner {
     /// The properties of an exercise that a run proves before it does the solution.
     struct Proofs: OptionSet {

@@ -175,7 +175,7 @@ struct StepRunner: Sendable {
             attempt.mismatches = report.mismatches
             guard attempt.mismatches.isEmpty else { return }
         case .fault(let fault):
-            if topology.isStrict, fault.verb == .heal, !FaultList(lab).hasFault(on: fault.machines) {
+            if topology.isStrict, fault.verb == .heal, try !FaultList(lab).hasFault(on: fault.machines) {
                 attempt.mismatches = [Mismatch(expected: "a fault to heal", actual: "none is in force: give it a longer \"for\"")]
                 return
             }

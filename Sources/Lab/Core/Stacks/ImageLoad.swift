@@ -1,6 +1,7 @@
 import Foundation
 import LabFile
-import MachineCore
+import MachineHost
+import MachineRegistry
 import Processes
 
 /// Puts images of this computer into the registry of the machines.

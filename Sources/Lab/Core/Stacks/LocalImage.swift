@@ -1,6 +1,6 @@
 import Foundation
 import LabFile
-import MachineCore
+import MachineRegistry
 import Processes
 
 /// An image on this computer.

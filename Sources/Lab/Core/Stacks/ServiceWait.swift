@@ -1,7 +1,6 @@
 import DockerAPI
 import Foundation
 import LabFile
-import MachineCore
 import Processes
 
 /// Watches services until they run steadily, and checks that they run the builds that were loaded for the lab.
@@ -88,7 +87,7 @@ public struct ServiceWait {
             }
         }
         var status = StackStatus(services: services, tasks: tasks, replicas: replicas) {
-            hasProbation ? now - starts[$0.id, default: now] : .seconds(3600)
+            hasProbation ? now - starts[$0.id, default: now] : nil
         }
         status.services += missing
         return status

@@ -1,7 +1,7 @@
 import Foundation
 import LabCompose
 import LabFile
-import MachineCore
+import MachineHost
 import Processes
 
 /// Copies folders and files that services mount, because every machine looks for its own.

@@ -39,10 +39,10 @@ public struct StackStatus: Sendable, Equatable {
 
     /// - Parameters:
     ///   - replicas: by the ID of a service, the number of running tasks if it is not that of the spec.
-    ///   - watched: returns for how long the caller has seen a task run.
+    ///   - watched: returns for how long the caller has seen a task run; nil if a running task needs no probation.
     init(
         services: [SwarmService], tasks: [SwarmTask], replicas: [String: Int] = [:], now: Date = Date(),
-        watched: (SwarmTask) -> Duration
+        watched: (SwarmTask) -> Duration?
     ) {
         let byService = Dictionary(grouping: tasks, by: \.serviceID)
         let all = services.map { ServiceTasks($0, among: byService[$0.id] ?? [], expected: replicas[$0.id]) }
@@ -107,13 +107,13 @@ private struct ServiceTasks {
         return max(watched, age ?? .zero) >= (lives.max() ?? .zero) * 1.25
     }
 
-    func status(failuresSince start: Int64, now: Date, watched: (SwarmTask) -> Duration) -> StackStatus.Service {
+    func status(failuresSince start: Int64, now: Date, watched: (SwarmTask) -> Duration?) -> StackStatus.Service {
         let (running, finished) = (running, finished)
         var status = StackStatus.Service(
             name: service.spec.name ?? "", running: running.count + finished.count, wanted: expected ?? replicas ?? max(nodes, 1),
             ports: (service.endpoint?.ports ?? []).compactMap { $0.published.map(Int.init) })
-        let young = running.filter { !hasOutlivedOthers($0, watched: watched($0), now: now) }
-        let new = running.filter { watched($0) < Self.probation || young.contains($0) }
+        let young = running.filter { task in watched(task).map { !hasOutlivedOthers(task, watched: $0, now: now) } ?? false }
+        let new = running.filter { (watched($0) ?? Self.probation) < Self.probation || young.contains($0) }
         let newest = failures.max { $0.time < $1.time }
         let isCounted = expected == nil ? status.running >= status.wanted : status.running == status.wanted
         let isUpdating =

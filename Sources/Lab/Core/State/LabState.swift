@@ -1,6 +1,6 @@
 import Foundation
 import LabFile
-import MachineCore
+import MachineModel
 
 /// The saved state of a lab that is up, in `<store>/labs/NAME.json`.
 public struct LabState: Codable, Sendable, Equatable {
@@ -27,7 +27,7 @@ public struct LabState: Codable, Sendable, Equatable {
     /// Set before the machines are suspended, and cleared after they have resumed.
     public var suspension: Suspension?
     /// Nil until the machines can log in to each other.
-    var logins: PeerLogins.Record?
+    var logins: LoginKey?
 
     public init(
         name: String, file: String, source: String, orchestrator: Orchestrator = .swarmd, isLight: Bool = false,
@@ -62,7 +62,7 @@ public struct LabState: Codable, Sendable, Equatable {
         isTemporary = try values.decodeIfPresent(Bool.self, forKey: .isTemporary) ?? false
         checkpoints = try values.decodeIfPresent([Checkpoint].self, forKey: .checkpoints) ?? []
         suspension = try values.decodeIfPresent(Suspension.self, forKey: .suspension)
-        logins = try values.decodeIfPresent(PeerLogins.Record.self, forKey: .logins)
+        logins = try values.decodeIfPresent(LoginKey.self, forKey: .logins)
     }
 
     /// The complete checkpoint with this name.
@@ -84,4 +84,16 @@ public struct LabState: Codable, Sendable, Equatable {
         else { return topology.orchestrator }
         return state.orchestrator
     }
+}
+
+/// The key with which the machines of a lab log in to each other.
+struct LoginKey: Codable, Sendable, Equatable {
+    var privateKey: String
+    var publicKey: String
+    /// The names that the machines know.
+    var names: Set<String> = []
+    /// The IDs of these machines.
+    var machines: Set<String> = []
+    /// The time at which the last machine got them. Older checkpoints do not contain them.
+    var date = Date()
 }

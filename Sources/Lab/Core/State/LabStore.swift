@@ -1,6 +1,7 @@
 import Foundation
 import LabFile
-import MachineCore
+import MachineHost
+import MachineRegistry
 
 /// Stores the state of all labs that are up, one file each in `<store>/labs`.
 public struct LabStore: Sendable {
@@ -51,10 +52,13 @@ public struct LabStore: Sendable {
     }
 
     /// - Throws: ``LabError`` if no lab with this name is up.
-    func loadUp(_ name: String) throws -> LabState {
-        guard let state = try load(name) else { throw LabError("lab \"\(name)\" is not up (lab up)") }
+    @discardableResult
+    package func loadUp(_ name: String) throws -> LabState {
+        guard let state = try load(name) else { throw notUp(name) }
         return state
     }
+
+    package func notUp(_ name: String) -> LabError { LabError("lab \"\(name)\" is not up (\(command("up", name)))") }
 
     /// Does nothing if the lab does not exist.
     public func remove(_ name: String) throws {

@@ -3,13 +3,14 @@ import Yams
 
 /// Reads the `expect` mapping of a step, and the values that several kinds of conditions have.
 struct ExpectationReader {
-    let step: StepReader
-    var findings: Findings { step.findings }
+    static let keys = Expectation.Key.allCases.map(\.rawValue)
 
-    init(_ step: StepReader) { self.step = step }
+    let findings: Findings
+    /// Reports the variables in a text that the step does not know.
+    let checkReferences: (String, Node) -> Void
 
     func read(_ node: Node, of stepName: String, isRun: Bool) -> Expectation {
-        guard let reader = MappingReader(node, what: "\"expect\" of \(stepName)", keys: LabKeys.expect, findings: findings) else {
+        guard let reader = MappingReader(node, what: "\"expect\" of \(stepName)", keys: Self.keys, findings: findings) else {
             return Expectation()
         }
         let keys = Expectation.Key.allCases.filter { reader.has($0.rawValue) }
@@ -23,7 +24,7 @@ struct ExpectationReader {
     func texts(_ reader: MappingReader, _ key: String) -> [String] {
         guard let node = reader[key] else { return [] }
         let texts = findings.strings(node, "\"\(key)\" of \(reader.what)")
-        texts.forEach { step.checkReferences($0, node) }
+        texts.forEach { checkReferences($0, node) }
         return texts
     }
 
@@ -72,7 +73,7 @@ struct ExpectationReader {
             let text = value.isNothing ? "" : findings.string(value, "column \"\(column)\" in \"\(key)\" of \(reader.what)")
             guard let text else { return nil }
             guard text.count > 2, text.hasPrefix("/"), text.hasSuffix("/") else {
-                step.checkReferences(text, value)
+                checkReferences(text, value)
                 return CellCondition(column, .text(text))
             }
             do {

@@ -13,7 +13,7 @@ extension Fault {
 
         package static let time = Setting("for", "time", "The time until the fault ends, at most 1h. (default: 10m)")
         public static let from = Setting("from", "machines", "The machines at the other end, separated by commas. (default: all)")
-        public static let to = Setting("to", "machines", "As --from, but only packets to these machines are lost or slow.")
+        public static let to = Setting("to", "machines", "As --from, but only packets to these machines are dropped or delayed.")
         static let process = Setting("process", "name", "A systemd unit, such as swarmd or docker, or the name of a process.")
 
         public static let all: [Setting] =

@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 import Yams
 
 /// Checks that the addresses and subnets in a lab file fit together.

@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 import Yams
 
 /// Converts the YAML of a lab file into a topology.

@@ -35,7 +35,7 @@ enum LabKeys {
     static let mistake = ["on", "run", "says", "undo"]
     static let answer = ["text", "right", "why"]
     static let fault = Fault.Verb.allCases.map(\.rawValue) + Fault.Setting.all.map(\.name)
-    static let expect = Expectation.Key.allCases.map(\.rawValue)
+    static let expect = ExpectationReader.keys
     static let until = ["within", "every"]
     static let `repeat` = ["times", "every"]
     static let capture = ["pattern", "table", "whole", "from"]

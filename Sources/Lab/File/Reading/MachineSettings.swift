@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 import Yams
 
 /// Machine settings from `defaults`, a group or a machine. Nil values and missing keys are inherited.

@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 import Processes
 import Yams
 
@@ -80,7 +80,7 @@ struct StepReader {
     func readOutcome(_ reader: MappingReader, isRun: Bool, into step: inout Step) {
         step.input = reader.string("input")
         if step.input != nil, let node = reader["input"] { checkReferences(step.input ?? "", node) }
-        if let expect = reader["expect"] { step.expect = ExpectationReader(self).read(expect, of: reader.what, isRun: isRun) }
+        if let expect = reader["expect"] { step.expect = expectations.read(expect, of: reader.what, isRun: isRun) }
         step.captures = readCaptures(reader)
         if let timeout = positive(reader, "timeout") { step.timeout = timeout }
     }
@@ -92,6 +92,8 @@ struct StepReader {
             if let problem = variables.problem(with: name) { findings.error(node, problem) }
         }
     }
+
+    private var expectations: ExpectationReader { ExpectationReader(findings: findings, checkReferences: checkReferences) }
 
     // MARK: Actions
 
@@ -288,7 +290,7 @@ extension StepReader {
                 return nil
             }
             guard table.require("column"), let column = table.string("column") else { return nil }
-            return .cell(row: ExpectationReader(self).cells(table, "where"), column: column)
+            return .cell(row: expectations.cells(table, "where"), column: column)
         default:
             if capture.bool("whole") == false, let node = capture["whole"] {
                 findings.error(node, "\"whole\" of \(capture.what) can only be true")

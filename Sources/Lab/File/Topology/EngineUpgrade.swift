@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 
 /// A change of the engine's version, on one machine after the other.
 public struct EngineUpgrade: Sendable, Equatable {

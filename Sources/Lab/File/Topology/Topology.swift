@@ -1,5 +1,5 @@
 import Foundation
-import MachineCore
+import MachineModel
 
 /// A lab as described by its file, after inheritance and name patterns are resolved.
 public struct Topology: Sendable {

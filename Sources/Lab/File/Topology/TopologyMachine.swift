@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 
 public struct TopologyMachine: Sendable {
     public enum Role: String, Sendable, CaseIterable {

@@ -4,19 +4,6 @@ import LabCore
 
 /// One student of a class: the lab, the page, and everybody who looks at it.
 actor ClassSeat {
-    enum Command: String, Sendable {
-        /// Prepares the lab again after a failure.
-        case retry
-        /// A trainer asks for permission to type.
-        case ask
-        /// The student gives it, or does not.
-        case allow, refuse
-        /// Either ends it.
-        case end
-        /// The student asks for the trainer, or no longer needs them.
-        case help, helped
-    }
-
     enum Role: String, Sendable { case student, trainer }
 
     /// The permission of a trainer to type.
@@ -287,7 +274,7 @@ actor ClassSeat {
         return role.permits(request, isGuest: guest == Guest(id: id, isAllowed: true))
     }
 
-    private func obey(_ command: Command, from id: UUID, _ role: Role) async {
+    private func obey(_ command: PageRequest.SeatCommand, from id: UUID, _ role: Role) async {
         switch (command, role) {
         case (.retry, _): if status.phase == .failed { work?.cancel() }
         case (.ask, .trainer): if guest == nil { guest = Guest(id: id) }

@@ -6,12 +6,6 @@ import NIOCore
 
 /// The students of a class on this host: keeps their labs as the roster wants them, and serves their pages.
 public actor Classroom {
-    enum Command: Sendable, Equatable {
-        /// Returns the lab of the student with this number to its beginning.
-        case reset(Int)
-        case resetAll
-    }
-
     /// The machines of this host, and what the class needs from them.
     public struct Host: Sendable {
         /// Finds the lab of a student, and the machines of an instance.
@@ -372,7 +366,7 @@ public actor Classroom {
                 }, welcome: .init(role: "trainer", id: id)))
     }
 
-    private func obey(_ command: Command) async {
+    private func obey(_ command: PageRequest.ClassCommand) async {
         switch command {
         case .reset(let number): await reset([number])
         case .resetAll: await reset(nil)

@@ -1,3 +1,5 @@
+import Processes
+
 /// One event that a stack has to survive.
 struct Trial: Sendable, Hashable {
     /// The raw values are the words of `--only`.
@@ -17,6 +19,16 @@ struct Trial: Sendable, Hashable {
 
     /// The word with which `--only` chooses this trial.
     var id: String { kind == .leader || kind == .blackout ? kind.rawValue : "\(kind.rawValue):\(subject)" }
+
+    /// Returns true if a majority of the managers stays connected during the trial.
+    func keepsQuorum(of managers: [String]) -> Bool { kind == .drain || managers.count { $0 != node } * 2 > managers.count }
+
+    enum Availability { case active, pause, drain }
+
+    /// Returns the command that changes a node's availability.
+    static func command(setting node: String, to availability: Availability) -> String {
+        "docker node update --availability \(availability) \(ShellWord.quote(node))"
+    }
 
     var title: String {
         switch kind {

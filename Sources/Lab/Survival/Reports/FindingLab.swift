@@ -113,7 +113,7 @@ struct FindingLab {
         if let node = result.pausedNode {
             steps.append([
                 "name": "let the next task begin elsewhere, as it may", "on": manager,
-                "run": Self.script("docker node update --availability pause \(node)"),
+                "run": Self.script(Trial.command(setting: node, to: .pause)),
             ])
         }
         steps += lost.map { service, path in
@@ -221,11 +221,11 @@ struct FindingLab {
                 (
                     [
                         "name": title, "on": manager,
-                        "run": Self.script("docker node update --availability drain \(trial.subject)"),
+                        "run": Self.script(Trial.command(setting: trial.subject, to: .drain)),
                     ],
                     [
                         "name": "it returns", "on": manager,
-                        "run": Self.script("docker node update --availability active \(trial.subject)"),
+                        "run": Self.script(Trial.command(setting: trial.subject, to: .active)),
                     ]
                 )
             case .cut:
@@ -242,7 +242,7 @@ struct FindingLab {
                     [
                         [
                             "name": "the paused node takes tasks again", "on": manager,
-                            "run": Self.script("docker node update --availability active \($0)"), "until": limit,
+                            "run": Self.script(Trial.command(setting: $0, to: .active)), "until": limit,
                         ]
                     ]
                 } ?? []
@@ -253,12 +253,10 @@ struct FindingLab {
             "run": Self.script("docker node inspect --format '{{.Status.State}}' \(trial.subject)"),
             "until": "5m", "expect": Self.flow(["stdout": Self.flow(["contains": "down"])]),
         ]
-        let hasQuorum =
-            report.layout.nodes.count { $0.isManager && $0.name != trial.node } * 2
-            > report.layout.nodes.count(where: \.isManager)
+        let isNoticed = trial.kind != .drain && trial.keepsQuorum(of: report.layout.nodes.filter(\.isManager).map(\.name))
         // A service that is bound to the node has to come back without it.
         let staysAway = report.proofs.contains { $0.symptom.trial == trial && $0.symptom.kinds.contains(.waiting) }
-        return [leave] + (trial.kind != .drain && hasQuorum ? [noticed] : []) + [["wait": away]] + (staysAway ? [running] : [])
+        return [leave] + (isNoticed ? [noticed] : []) + [["wait": away]] + (staysAway ? [running] : [])
             + [comeBack]
     }
 

@@ -1,5 +1,5 @@
 import LabCore
-import MachineCore
+import MachineModel
 
 /// A piece of HTML or SVG. Interpolated strings are always text, so names and messages of services cannot become elements.
 struct Markup: ExpressibleByStringInterpolation {

@@ -1,7 +1,7 @@
 import Foundation
 import LabCompose
 import LabFile
-import MachineCore
+import MachineModel
 
 /// Writes the page, the override file and the labs of a report into a folder. It only replaces files that an earlier report has left.
 package struct ReportFiles {
@@ -76,11 +76,11 @@ package struct ReportFiles {
     }
 
     private func overrideText(_ changes: [Advice], for stack: Stack) throws -> String {
-        let comments =
-            [Self.signature]
-            + changes.flatMap {
-                ["", "\($0.location): \($0.headline)"] + ($0.instructions + $0.proofs.map(\.comparison)).map { "  " + $0 }
-            }
+        var comments = [Self.signature]
+        for change in changes {
+            let details: [String] = change.instructions + change.proofs.map(\.comparison)
+            comments += ["", "\(change.location): \(change.headline)"] + details.map { "  \($0)" }
+        }
         // Docker's client wants the same version in all files.
         let version = Self.outdatedVersion(of: stack) == nil ? stack.version : Self.version
         return Self.comment(comments) + (try StackOverride(changes.map(\.remedy.override)).text(version: version))

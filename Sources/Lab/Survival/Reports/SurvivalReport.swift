@@ -1,7 +1,6 @@
 import Foundation
 import LabCompose
 import LabFile
-import MachineCore
 
 /// The results of all trials of a stack, and their meaning. The other types of this folder give it a form.
 package struct SurvivalReport: Sendable {

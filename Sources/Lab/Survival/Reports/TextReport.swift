@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 
 extension SurvivalReport {
     /// The report for a terminal. Names and messages of services contain no control characters.

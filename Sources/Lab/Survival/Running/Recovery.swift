@@ -7,7 +7,7 @@ struct Recovery {
         /// The numbers of running tasks, by the names of services in the swarm.
         var tasks: [String: Int]
         /// The IDs of tasks that have to be replaced. Managers list them as running until they learn otherwise.
-        var doomed: Set<String> = []
+        var outgoing: Set<String> = []
         /// A node whose loss the managers have to notice.
         var lostNode: String?
         /// True if all nodes have to be ready again.
@@ -47,7 +47,7 @@ struct Recovery {
         }
         lacking = goal.tasks.reduce(into: [:]) { lacking, entry in
             let running = sample.running(entry.key).filter { !$0.isBroken }
-            let count = running.count { !goal.doomed.contains($0.id) }
+            let count = running.count { !goal.outgoing.contains($0.id) }
             guard count < entry.value else { return }
             lacking[entry.key] =
                 "\(count) of \(entry.value) \(count < running.count ? "new " : "")tasks: \(reason(for: entry.key, in: sample))"
@@ -70,7 +70,7 @@ struct Recovery {
                 if hasChanged, task.hasEnded, !isFirst { failures[replica, default: 0] += 1 }
                 guard failures[replica, default: 0] < Self.maxFailures, !sample.isOnLostNode(task) else { continue }
                 let isStarting = task.isWanted && state != "running" && !task.isBlocked
-                let isEnding = state == "running" && (!task.isWanted || goal.doomed.contains(task.id) && !isBlocked)
+                let isEnding = state == "running" && (!task.isWanted || goal.outgoing.contains(task.id) && !isBlocked)
                 if hasChanged || isStarting || isEnding { isBusy = true }
             }
         }

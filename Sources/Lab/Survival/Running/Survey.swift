@@ -2,7 +2,6 @@ import DockerAPI
 import Foundation
 import LabCore
 import LabFile
-import MachineCore
 import Processes
 
 /// The facts that a first deployment shows: which services keep running, how they can be asked, and where they keep data.
@@ -46,7 +45,7 @@ extension Survey {
         notes = services.filter { $0.isJob || !lasting.contains($0.fullName) }.map {
             "\($0.name) does not keep running, so it has no trials"
         }
-        let nodes = try await lab.entrances()
+        let nodes = try await lab.endpoints()
         let sample = try await SwarmSample(from: lab.fleet.swarm(of: nodes[0].name))
         engineVersion = sample.nodes.first?.description.engine?.version ?? ""
         isEmulated =
@@ -117,7 +116,7 @@ extension Survey {
 
 extension Workspace {
     /// Returns the running machines, at whose addresses clients reach the published ports.
-    func entrances() async throws -> [(name: String, address: String)] {
+    func endpoints() async throws -> [(name: String, address: String)] {
         let all = try await machines().compactMap { machine in machine.address.map { (name: machine.name, address: $0) } }
         guard !all.isEmpty else { throw LabError("no machine of the swarm runs") }
         return all

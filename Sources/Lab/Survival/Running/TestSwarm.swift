@@ -3,7 +3,7 @@ import Foundation
 import LabCompose
 import LabCore
 import LabFile
-import MachineCore
+import MachineHost
 import Processes
 
 /// A swarm that runs one trial after the other, each on a new deployment of the stack.

@@ -2,7 +2,7 @@ import DockerAPI
 import Foundation
 import LabCore
 import LabFile
-import MachineCore
+import MachineHost
 import Processes
 
 /// Does one trial on a new deployment: sends requests, causes the event, and watches until the stack is back or the swarm has given up.
@@ -12,16 +12,6 @@ actor TrialRunner {
         let after: Duration
 
         var description: String { "the swarm is still busy after \(after.brief): give it a longer --timeout" }
-    }
-
-    /// The state in which a wait for the swarm has ended.
-    private struct Outcome {
-        /// The reasons why services are not back, by their names in the Compose file.
-        var missing: [String: String] = [:]
-        /// True if requests still failed.
-        var isSilent = false
-        /// The time from which all was well.
-        var since = 0.0
     }
 
     private let trial: Trial
@@ -42,8 +32,11 @@ actor TrialRunner {
     private var remarks: [String] = []
 
     init(_ trial: Trial, on lab: Workspace, survey: Survey, timeout: Duration) async throws {
-        (self.trial, self.lab, self.survey, self.timeout) = (trial, lab, survey, timeout)
-        let nodes = try await lab.entrances()
+        self.trial = trial
+        self.lab = lab
+        self.survey = survey
+        self.timeout = timeout
+        let nodes = try await lab.endpoints()
         let sample = try await SwarmSample(from: lab.fleet.swarm(of: nodes[0].name))
         self.sample = sample
         managers = lab.topology.managers.map(\.name)
@@ -69,30 +62,24 @@ actor TrialRunner {
     private func measure() async throws -> TrialResult {
         let failure = try await prepare()
         if failure != nil { remarks.append("the update before it has failed") }
-        try await pauseHome()
+        try await pauseDataNode()
         let markers = try await VolumeMarkers(in: lab, sample: sample, survey: survey)
-        let (origin, earlier) = (traffic.now, traffic.requests.count)
-        timeline.note(action: trial.title, at: origin)
-        let (first, last) = if let failure { (failure, failure) } else { try await act() }
+        let start = traffic.now
+        let earlierRequests = traffic.requests.count
+        timeline.note(action: trial.title, at: start)
+        let (whileAway, final) = if let failure { (failure, failure) } else { try await causeEvent() }
 
-        var result = TrialResult(trial: trial, remarks: remarks + markers.remarks, duration: .seconds(traffic.now - origin))
-        result.requests = traffic.requests.dropFirst(earlier).map {
-            Request(probe: $0.probe, client: $0.client, node: $0.node, sent: $0.sent - origin, failure: $0.failure)
+        var result = TrialResult(trial: trial, remarks: remarks + markers.remarks, duration: .seconds(traffic.now - start))
+        result.requests = traffic.requests.dropFirst(earlierRequests).map {
+            Request(probe: $0.probe, client: $0.client, node: $0.node, sent: $0.sent - start, failure: $0.failure)
         }
-        (result.tally, result.pausedNode) = (Tally(result.requests), paused?.node)
-        result.outage = last.isSilent ? .never : first.isSilent ? .withNode : .after(result.tally.outage)
-        let lastFailure = result.requests.filter { $0.failure != nil }.map(\.sent).max() ?? 0
-        result.back =
-            !last.missing.isEmpty
-            ? .never : !first.missing.isEmpty ? .withNode : .after(.seconds(max(first.since - origin, lastFailure)))
-        for name in first.missing.keys.sorted() where last.missing[name] == nil {
-            damages.append(Damage(kind: .waiting, service: name, text: "\(name) waits for \(trial.subject)"))
-        }
-        damages += last.missing.sorted { $0.key < $1.key }.map {
-            Damage(kind: .down, service: $0.key, text: "\($0.key) \($0.value)")
-        }
-        result.damages = damages + (try await markers.losses(in: sample))
-        timeline.rebase(to: origin)
+        let verdict = TrialVerdict(of: trial, start: start, requests: result.requests, whileAway: whileAway, final: final)
+        result.tally = Tally(result.requests)
+        result.pausedNode = paused?.node
+        result.outage = verdict.outage
+        result.back = verdict.back
+        result.damages = damages + verdict.damages + (try await markers.losses(in: sample))
+        timeline.rebase(to: start)
         result.timeline = timeline
         return result
     }
@@ -100,12 +87,12 @@ actor TrialRunner {
     /// Waits until all probes get good answers. A rollback also needs an update before it.
     ///
     /// - Returns: the state after that update if it has failed, so that there is nothing to roll back.
-    private func prepare() async throws -> Outcome? {
+    private func prepare() async throws -> StackState? {
         if trial.kind == .rollback, let service {
-            let doomed = sample.running(service.fullName).map(\.id)
+            let outgoing = sample.running(service.fullName).map(\.id)
             try await onManager(service.updateCommand)
-            let outcome = try await settle(.init(tasks: counts, doomed: Set(doomed)))
-            guard outcome.missing.isEmpty else { return outcome }
+            let state = try await waitForRecovery(.init(tasks: counts, outgoing: Set(outgoing)))
+            guard state.missing.isEmpty else { return state }
         }
         let deadline = traffic.now + (survey.startTime * 3 + .seconds(30)).seconds
         while let probe = traffic.probes.indices.first(where: { traffic.now - (traffic.steadySince($0) ?? .infinity) < 1 }) {
@@ -119,39 +106,40 @@ actor TrialRunner {
     }
 
     /// Keeps new tasks away from the node of a single task with data, if another node can take it. Chance would decide otherwise.
-    private func pauseHome() async throws {
+    private func pauseDataNode() async throws {
         for service in trial.kind == .blackout ? survey.services : survey.services.filter({ $0.name == trial.service }) {
             guard !service.isGlobal, counts[service.fullName] == 1, survey.data[service.name]?.isEmpty == false,
-                let home = sample.running(service.fullName).first.flatMap(sample.node)
+                let dataNode = sample.running(service.fullName).first.flatMap(sample.node)
             else { continue }
-            let others = sample.nodes.filter { $0.hostname != home }.map {
+            let others = sample.nodes.filter { $0.hostname != dataNode }.map {
                 Layout.Node(name: $0.hostname, isManager: $0.role == .manager, labels: $0.spec.labels ?? [:])
             }
             // Advice may have added one.
             let constraints = (sample.service(service.fullName)?.spec.taskTemplate.placement?.constraints ?? []).compactMap(
                 Constraint.init)
             guard others.contains(where: { node in constraints.allSatisfy { $0.admits(node) } }) else { continue }
-            paused = (home, service.fullName)
-            return try await onManager("docker node update --availability pause \(ShellWord.quote(home))")
+            paused = (dataNode, service.fullName)
+            return try await onManager(Trial.command(setting: dataNode, to: .pause))
         }
     }
 
     /// Activates the paused node as soon as the task with data has another one, because other tasks may need it.
-    private func resumeHome(replacing doomed: Set<String>) async throws {
+    private func activateDataNode(replacing outgoing: Set<String>) async throws {
         guard let paused else { return }
-        let (deadline, id) = (traffic.now + 20 * calm, sample.service(paused.service)?.id)
+        let deadline = traffic.now + 20 * stablePeriod
+        let id = sample.service(paused.service)?.id
         while traffic.now < deadline {
             let hasAnswered = try await refresh()
             if hasAnswered,
                 sample.tasks.contains(where: {
-                    $0.serviceID == id && $0.isWanted && !doomed.contains($0.id) && sample.node(of: $0) != nil
+                    $0.serviceID == id && $0.isWanted && !outgoing.contains($0.id) && sample.node(of: $0) != nil
                 })
             {
                 break
             }
             try await Task.sleep(for: .milliseconds(500))
         }
-        try await onManager("docker node update --availability active \(ShellWord.quote(paused.node))")
+        try await onManager(Trial.command(setting: paused.node, to: .active))
     }
 
     // MARK: Events
@@ -159,85 +147,85 @@ actor TrialRunner {
     private var service: ServiceOutline? { survey.services.first { $0.name == trial.service } }
 
     /// - Returns: the state while a node is away, and the final state.
-    private func act() async throws -> (first: Outcome, last: Outcome) {
-        guard trial.node == nil else { return try await takeAway(trial.subject) }
-        let outcome = if let service { try await disturb(service) } else { try await restartAll() }
-        return (outcome, outcome)
+    private func causeEvent() async throws -> (whileAway: StackState, final: StackState) {
+        guard trial.node == nil else { return try await disruptNode(trial.subject) }
+        let state = if let service { try await disrupt(service) } else { try await restartAll() }
+        return (state, state)
     }
 
-    private func disturb(_ service: ServiceOutline) async throws -> Outcome {
-        let all = Recovery.Goal(tasks: counts, doomed: Set(sample.running(service.fullName).map(\.id)))
+    private func disrupt(_ service: ServiceOutline) async throws -> StackState {
+        let all = Recovery.Goal(tasks: counts, outgoing: Set(sample.running(service.fullName).map(\.id)))
         switch trial.kind {
         case .kill: return try await kill(service)
         case .release:
             try await onManager(service.breakCommand(isProbed: survey.isProbed(service.name)))
-            let outcome = try await settle(.init(tasks: counts, released: service.fullName))
-            let state = sample.service(service.fullName)?.updateStatus?.state
-            if outcome.missing[service.name] == nil, state != "rollback_completed" {
-                let text = "the update of \(service.name) \(state == "paused" ? "stays paused" : "does not end")"
+            let state = try await waitForRecovery(.init(tasks: counts, released: service.fullName))
+            let update = sample.service(service.fullName)?.updateStatus?.state
+            if state.missing[service.name] == nil, update != "rollback_completed" {
+                let text = "the update of \(service.name) \(update == "paused" ? "stays paused" : "does not end")"
                 damages.append(Damage(kind: .paused, service: service.name, text: text))
             }
-            return outcome
+            return state
         default:
             try await onManager(trial.kind == .rollback ? service.rollbackCommand : service.updateCommand)
-            return try await settle(all)
+            return try await waitForRecovery(all)
         }
     }
 
     /// Kills a task. A replica with a limited number of restarts is killed once more than that, as happens in a long life.
-    private func kill(_ service: ServiceOutline) async throws -> Outcome {
-        var outcome = Outcome()
+    private func kill(_ service: ServiceOutline) async throws -> StackState {
+        var state = StackState()
         if service.kills > 1 { remarks.append("killed \(service.kills) times, to use up max_attempts") }
-        for round in 0..<service.kills where outcome.missing.isEmpty {
+        for round in 0..<service.kills where state.missing.isEmpty {
             guard let task = sample.running(service.fullName).first, let node = sample.node(of: task),
                 let container = task.status.container?.id
             else { throw LabError("\(service.name) has no running task") }
             if round > 0 { timeline.note(action: "killed again", at: traffic.now) }
             _ = try await lab.output(of: "docker kill -- \(ShellWord.quote(container))", on: node)
-            outcome = try await settle(.init(tasks: counts, doomed: [task.id]))
+            state = try await waitForRecovery(.init(tasks: counts, outgoing: [task.id]))
         }
-        return outcome
+        return state
     }
 
-    private func restartAll() async throws -> Outcome {
+    private func restartAll() async throws -> StackState {
         let machines = lab.topology.machines.map(\.name)
-        let doomed = tasks(on: machines)
+        let outgoing = tasks(on: machines)
         try await apply(.kill, to: machines)
         timeline.note(action: "power on", at: traffic.now)
         try await apply(.start, to: machines)
-        try await resumeHome(replacing: doomed)
-        return try await settle(.init(tasks: counts, doomed: doomed, needsAllNodes: true))
+        try await activateDataNode(replacing: outgoing)
+        return try await waitForRecovery(.init(tasks: counts, outgoing: outgoing, needsAllNodes: true))
     }
 
     /// Takes a node away until the swarm has done what it can, as long as a real server's reboot lasts. The node returns after a reboot
     /// and after a cut, and otherwise only if the stack needs it.
-    private func takeAway(_ node: String) async throws -> (first: Outcome, last: Outcome) {
-        var goal = Recovery.Goal(tasks: counts, doomed: tasks(on: [node]), lostNode: trial.kind == .drain ? nil : node)
+    private func disruptNode(_ node: String) async throws -> (whileAway: StackState, final: StackState) {
+        var goal = Recovery.Goal(tasks: counts, outgoing: tasks(on: [node]), lostNode: trial.kind == .drain ? nil : node)
         for service in survey.services where service.isGlobal {
-            goal.tasks[service.fullName]? -= sample.running(service.fullName).count { goal.doomed.contains($0.id) }
+            goal.tasks[service.fullName]? -= sample.running(service.fullName).count { goal.outgoing.contains($0.id) }
         }
-        let everyManager = managers
+        let allManagers = managers
         if trial.kind == .drain {
-            try await onManager("docker node update --availability drain \(node)")
+            try await onManager(Trial.command(setting: node, to: .drain))
         } else {
             traffic.leave(node)
             managers.removeAll { $0 == node }
             try await apply(trial.kind == .cut ? .cut : trial.kind == .reboot ? .stop : .kill, to: [node])
         }
-        let first = managers.count * 2 > everyManager.count ? try await settle(goal) : try await waitWithoutQuorum(goal)
-        guard !first.missing.isEmpty || trial.kind == .cut || trial.kind == .reboot else { return (first, first) }
+        let whileAway = trial.keepsQuorum(of: allManagers) ? try await waitForRecovery(goal) : try await waitWithoutQuorum(goal)
+        guard !whileAway.missing.isEmpty || trial.kind == .cut || trial.kind == .reboot else { return (whileAway, whileAway) }
 
         timeline.note(action: "\(node) returns", at: traffic.now)
-        managers = everyManager.filter { $0 != node } + everyManager.filter { $0 == node }
+        managers = allManagers.filter { $0 != node } + allManagers.filter { $0 == node }
         if trial.kind == .drain {
-            try await onManager("docker node update --availability active \(node)")
+            try await onManager(Trial.command(setting: node, to: .active))
         } else {
             try await apply(trial.kind == .cut ? .heal : .start, to: [node])
             traffic.readmit(node)
         }
         // The tasks of a node that has kept its power may go on.
-        let doomed = [.cut, .drain].contains(trial.kind) ? [] : goal.doomed
-        return (first, try await settle(.init(tasks: counts, doomed: doomed, needsAllNodes: true)))
+        let outgoing = [.cut, .drain].contains(trial.kind) ? [] : goal.outgoing
+        return (whileAway, try await waitForRecovery(.init(tasks: counts, outgoing: outgoing, needsAllNodes: true)))
     }
 
     private func tasks(on machines: [String]) -> Set<String> {
@@ -257,12 +245,12 @@ actor TrialRunner {
 
     // MARK: Waiting
 
-    /// The time for which all has to be well. Requests that get no answer fail within it.
-    private var calm: Double { survey.requestTimeout.seconds + 1 }
+    private var stablePeriod: Double { survey.requestTimeout.seconds + 1 }
 
     /// Takes a new sample, and returns false if no manager answers.
     private func refresh() async throws -> Bool {
-        let (fleet, manager) = (lab.fleet, managers[0])
+        let fleet = lab.fleet
+        let manager = managers[0]
         guard
             let new = try? await withTimeout(survey.requestTimeout * 2, { try await SwarmSample(from: fleet.swarm(of: manager)) })
         else {
@@ -276,7 +264,8 @@ actor TrialRunner {
         return true
     }
 
-    private func settle(_ goal: Recovery.Goal) async throws -> Outcome {
+    private func waitForRecovery(_ goal: Recovery.Goal) async throws -> StackState {
+        let criteria = RecoveryCriteria(services: survey.services, stablePeriod: stablePeriod, startTime: survey.startTime)
         var recovery = Recovery(goal, at: traffic.now)
         let deadline = traffic.now + timeout.seconds
         while true {
@@ -286,49 +275,29 @@ actor TrialRunner {
                 continue
             }
             recovery.observe(sample, at: traffic.now)
-            if let complete = recovery.completeSince, unsteadyServices.isEmpty, traffic.now - complete >= calm {
-                return Outcome(since: complete)
+            switch criteria.progress(of: recovery, failing: failingServices, at: traffic.now) {
+            case .ended(let state): return state
+            case .stabilizing: continue
+            case .recovering: guard traffic.now < deadline else { throw StillBusy(after: timeout) }
             }
-            guard recovery.completeSince == nil || !unsteadyServices.isEmpty else { continue }
-            if traffic.now > recovery.lastProgress + patience(for: recovery) { return outcome(of: recovery) }
-            guard traffic.now < deadline else { throw StillBusy(after: timeout) }
         }
-    }
-
-    /// Describes a swarm that has given up. A service that lacks tasks explains why others do not answer.
-    private func outcome(of recovery: Recovery) -> Outcome {
-        let silent = unsteadyServices
-        var outcome = Outcome(isSilent: !silent.isEmpty, since: recovery.lastProgress)
-        for service in survey.services {
-            let isMute = recovery.lacking.isEmpty && silent.contains(service.name)
-            outcome.missing[service.name] =
-                isMute ? "runs, but does not answer" : recovery.lacking[service.fullName].map { "has \($0)" }
-        }
-        return outcome
-    }
-
-    /// Returns the seconds for which nothing may happen before the swarm counts as having given up.
-    private func patience(for recovery: Recovery) -> Double {
-        if recovery.keepsRelease { return calm + 1 }
-        // Servers need time to start, and Docker's nodes to learn of each other's tasks.
-        if recovery.lacking.isEmpty { return (survey.startTime * 2).seconds + 10 * calm }
-        let delays = survey.services.filter { recovery.isLooping && recovery.lacking[$0.fullName] != nil }.map(\.restartDelay)
-        return 2 * calm + ((delays.max() ?? .zero) * 2).seconds
     }
 
     /// The services whose probes have had a failure lately.
-    private var unsteadyServices: Set<String> {
-        let unsteady = traffic.probes.indices.filter { traffic.now - (traffic.steadySince($0) ?? .infinity) < calm }
-        return Set(unsteady.map { traffic.probes[$0].service })
+    private var failingServices: Set<String> {
+        let failing = traffic.probes.indices.filter { traffic.now - (traffic.steadySince($0) ?? .infinity) < stablePeriod }
+        return Set(failing.map { traffic.probes[$0].service })
     }
 
     /// Watches the probes for a while, because no manager can replace a task.
-    private func waitWithoutQuorum(_ goal: Recovery.Goal) async throws -> Outcome {
+    private func waitWithoutQuorum(_ goal: Recovery.Goal) async throws -> StackState {
         remarks.append("the swarm has no quorum without \(trial.subject)")
-        try await Task.sleep(for: .seconds(3 * calm))
-        let hit = survey.services.filter { !$0.isGlobal && sample.running($0.fullName).contains { goal.doomed.contains($0.id) } }
-            .map(\.name)
-        let missing = Dictionary(uniqueKeysWithValues: unsteadyServices.union(hit).map { ($0, "") })
-        return Outcome(missing: missing, isSilent: !unsteadyServices.isEmpty, since: traffic.now - 3 * calm)
+        try await Task.sleep(for: .seconds(3 * stablePeriod))
+        let affected = survey.services.filter {
+            !$0.isGlobal && sample.running($0.fullName).contains { goal.outgoing.contains($0.id) }
+        }
+        .map(\.name)
+        let missing = Dictionary(uniqueKeysWithValues: failingServices.union(affected).map { ($0, "") })
+        return StackState(missing: missing, requestsFail: !failingServices.isEmpty, since: traffic.now - 3 * stablePeriod)
     }
 }

@@ -1,5 +1,5 @@
 import GoFlags
-import MachineCore
+import MachineModel
 
 /// The flags of `create` that do not depend on the driver.
 enum CreateFlags {
@@ -37,17 +37,17 @@ enum CreateFlags {
     ]
 
     static let engineVersionUsage =
-        "Version of Docker: 20.10, 26, 28, its static archive, a folder of its packages, or URL#sha256=DIGEST"
+        "Version of Docker: 20.10, 26, 28, its static archive, a directory with its packages, or URL#sha256=DIGEST"
 
     static let customization: [Flag] = [
         .string("engine-version", env: "MACHINE_ENGINE_VERSION", usage: engineVersionUsage),
-        .strings("extra-disk", usage: "Size of a further disk, such as 10G. The first one is /dev/sdb"),
-        .strings("extra-network", usage: "A further card, eth1 first: SUBNET[,mtu=N][,ip=ADDRESS]"),
+        .strings("extra-disk", usage: "Size of an additional disk, such as 10G. The first one is /dev/sdb"),
+        .strings("extra-network", usage: "Additional network interface, starting at eth1: SUBNET[,mtu=N][,ip=ADDRESS]"),
         .bool("file-server", usage: "Export /srv/nfs to the other machines with NFS"),
-        .strings("provision-file", usage: "File or folder to copy into the machine (HOST:GUEST)"),
+        .strings("provision-file", usage: "File or directory to copy into the machine (HOST:GUEST)"),
         .strings("provision-package", usage: "Debian package to install"),
         .strings("provision-script", usage: "Script to run as root, once for all machines with the same provisioning"),
-        .strings("share", usage: "Folder of this computer that the machine can read and write (HOST:GUEST)"),
+        .strings("share", usage: "Directory of the host that the machine can read and write (HOST:GUEST)"),
     ]
 
     static let orchestratorUsage = "Orchestrator of the swarm: swarmd or engine (Docker's Swarm mode)"
@@ -56,13 +56,15 @@ enum CreateFlags {
         .bool("keep-on-failure", usage: "Keep a machine whose creation failed, for debugging"),
         .bool(
             "light", env: "MACHINE_LIGHT",
-            usage: "Create containers instead of virtual machines: much faster without KVM. They share this computer's kernel"),
+            usage:
+                "Create light machines (containers) instead of virtual machines, which is much faster without KVM. They share the host's kernel"
+        ),
         .string(
             "orchestrator", default: Orchestrator.swarmd.rawValue, env: "MACHINE_ORCHESTRATOR", usage: orchestratorUsage),
         .int("parallel", default: 4, usage: "Number of machines to create at the same time"),
         .bool(
             "stand-ins", env: "MACHINE_STAND_INS",
-            usage: "Pull Swarmlab's stand-ins of nginx, busybox and others, also with internet"),
+            usage: "Pull Swarmlab's stand-ins of nginx, busybox and others, even if Docker Hub is reachable"),
         .int(
             "timeout", default: Int(CreateRequest.defaultTimeout.components.seconds), usage: "Timeout for each machine in seconds"
         ),

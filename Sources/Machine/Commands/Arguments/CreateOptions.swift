@@ -1,6 +1,6 @@
 import GoFlags
 import GoTemplate
-import MachineCore
+import MachineModel
 
 /// The validated command line of `create`.
 struct CreateOptions: Sendable {

@@ -1,7 +1,7 @@
 import Foundation
 import GoFlags
 import GoTemplate
-import MachineCore
+import MachineModel
 
 extension CreateRequest {
     /// Reads the flags that make a machine like a server: software, disks, networks and folders.
@@ -32,7 +32,7 @@ extension CreateRequest {
         do {
             let all = folders + [try PathPair(text).resolved(in: URL(filePath: FileManager.default.currentDirectoryPath))]
             try Self.requireSharing(all)
-            if let problem = SharedFolders.problem(with: all) { throw MachineError.failed(problem) }
+            if let problem = PathPair.problem(sharing: all) { throw MachineError.failed(problem) }
             folders = all
             return nil
         } catch { return "--\(reader.lastFlag) has no effect: \(error)." }

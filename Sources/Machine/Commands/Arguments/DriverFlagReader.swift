@@ -1,5 +1,5 @@
 import GoFlags
-import MachineCore
+import MachineModel
 
 /// DriverFlagReader looks up a driver's settings, whichever flag they were given with.
 ///

@@ -1,5 +1,5 @@
 import GoFlags
-import MachineCore
+import MachineModel
 
 extension DriverKind {
     /// - Throws: `UsageError` for an unknown driver.

@@ -1,5 +1,5 @@
 import GoFlags
-import MachineCore
+import MachineModel
 
 extension SwarmOptions {
     /// Reads the flags for classic Swarm.

@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 
 /// `active`: prints the machine that `DOCKER_HOST` points at.
 enum ActiveCommand {

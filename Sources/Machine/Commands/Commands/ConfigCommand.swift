@@ -1,5 +1,3 @@
-import MachineCore
-
 /// `config`: prints the connection flags for a single `docker` command.
 enum ConfigCommand {
     static let verb = Verb(

@@ -1,5 +1,3 @@
-import MachineCore
-
 /// `console`: attaches to a machine's serial console; Ctrl-] detaches.
 enum ConsoleCommand {
     static let verb = Verb(

@@ -1,5 +1,5 @@
 import Foundation
-import MachineCore
+import MachineModel
 
 /// `create`: creates one or more machines, several at a time.
 enum CreateCommand {

@@ -1,5 +1,3 @@
-import MachineCore
-
 /// `env`: prints the lines that point a Docker client at a machine, or that unset them.
 enum EnvCommand {
     static let verb = Verb(

@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 
 /// `ip`: prints the addresses of machines, in the order of the names. docker-machine's order was random.
 enum IPCommand {

@@ -2,6 +2,8 @@ import Foundation
 import GoFlags
 import GoTemplate
 import MachineCore
+import MachineHost
+import MachineModel
 
 /// `image`: manages guest images, templates, container images and swarmd disks.
 enum ImageCommands {
@@ -14,19 +16,20 @@ enum ImageCommands {
             TemplateCommand.verb,
             Verb(
                 "engine", usage: "Fetch a version of Docker in advance, and print the path of its archive",
-                description: "Argument is a value of --engine-version. The archive also works on a computer without internet.",
+                description: "Argument is a value of --engine-version. The archive also works on an offline host.",
                 argumentsUsage: "version", run: engine),
             Verb(
                 "unpack", usage: "Unpack the files of a guest image and print their folder",
                 description:
                     "Containers (create --light) use these files. Argument is the digest of an image; default is the current one.",
-                argumentsUsage: "[digest]", run: unpack),
+                argumentsUsage: "[digest]", run: unpack
+            ).hidden,
             Verb(
                 "ls", usage: "List built images and templates", argumentsUsage: "",
                 flags: [.bool("quiet, q", usage: "Print digests only")], run: ls),
             Verb("rm", usage: "Remove unused images and templates", argumentsUsage: "digest...", run: rm),
             Verb(
-                "save", usage: "Write images to an archive, for computers without internet",
+                "save", usage: "Write images to an archive, for offline hosts",
                 description: "Arguments are digests of images; default is the current ones.", argumentsUsage: "[digest...]",
                 flags: [.string("output, o", default: "swarmlab-images.tar.zst", usage: "File to write")], run: save),
             Verb("load", usage: "Add the images of an archive", argumentsUsage: "file", run: load),

@@ -1,4 +1,5 @@
-import MachineCore
+import MachineHost
+import MachineModel
 
 /// The rows of `image ls`: images, newest first, each followed by its templates, then the custom layers and the swarmd disks.
 struct ImageInventory: Sendable {

@@ -1,6 +1,5 @@
 import Foundation
 import GoTemplate
-import MachineCore
 
 /// `inspect`: prints a machine's configuration.
 enum InspectCommand {

@@ -1,5 +1,3 @@
-import MachineCore
-
 /// `kill`: powers machines off without a shutdown.
 enum KillCommand {
     static let verb = Verb(

@@ -1,4 +1,5 @@
 import MachineCore
+import MachineModel
 
 /// `ls`: queries all machines concurrently, each with a timeout.
 enum ListCommand {

@@ -1,5 +1,3 @@
-import MachineCore
-
 /// `provision`: configures the engines of existing machines again.
 enum ProvisionCommand {
     static let verb = Verb(

@@ -1,5 +1,3 @@
-import MachineCore
-
 /// `regenerate-certs`: renews the certificates after a confirmation.
 enum RegenerateCertsCommand {
     static let verb = Verb(

@@ -1,5 +1,6 @@
 import Foundation
-import MachineCore
+import MachineModel
+import MachineRegistry
 
 /// `registry`: controls the registry that the machines' engines use as a mirror.
 enum RegistryCommands {
@@ -12,13 +13,13 @@ enum RegistryCommands {
             Verb(
                 "login", usage: "Fetch images from Docker Hub as this user",
                 description:
-                    "Reads the password or access token from standard input. All machines, also those of students, can then "
-                    + "pull what it can read: use a token for public repositories. Labs and classes on other computers get it, too.",
+                    "Reads the password or access token from standard input. All machines, including those of students, can then pull every image that this login can read, so use a token for public repositories only. Remote hosts of labs and classes get the login, too.",
                 argumentsUsage: "USER", run: login),
             Verb("logout", usage: "Forget the login", argumentsUsage: "", run: logout),
             Verb(
                 "serve", usage: "Run a registry in the foreground, as start does in the background", argumentsUsage: "FILE",
-                run: serve),
+                run: serve
+            ).hidden,
         ])
 
     static func start(_ session: Session) async throws -> Int32 {

@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 
 /// `rm`: removes machines after a confirmation.
 enum RemoveCommand {

@@ -1,5 +1,3 @@
-import MachineCore
-
 /// `restart`: restarts machines.
 enum RestartCommand {
     static let verb = Verb(

@@ -1,5 +1,3 @@
-import MachineCore
-
 /// `resume`: continues suspended machines, which keep their addresses.
 enum ResumeCommand {
     static let verb = Verb(

@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 
 /// `ssh`: replaces this process with the system's ssh, which keeps its streams, terminal and exit status.
 enum SSHCommand {

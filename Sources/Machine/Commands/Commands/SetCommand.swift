@@ -1,5 +1,4 @@
 import Foundation
-import MachineCore
 
 /// `set`: changes a machine's memory and CPUs from its next start on.
 enum SetCommand {

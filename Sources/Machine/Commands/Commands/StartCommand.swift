@@ -1,5 +1,3 @@
-import MachineCore
-
 /// `start`: starts machines.
 enum StartCommand {
     static let verb = Verb(

@@ -1,4 +1,4 @@
-import MachineCore
+import MachineModel
 
 /// `status`: prints a machine's state.
 enum StatusCommand {

@@ -1,5 +1,3 @@
-import MachineCore
-
 /// `stop`: shuts machines down.
 enum StopCommand {
     static let verb = Verb(

@@ -1,6 +1,7 @@
 import Foundation
 import GoFlags
-import MachineCore
+import MachineHost
+import MachineModel
 
 /// `image template`: builds the template that `create` forks, so that the first `create` does not have to.
 enum TemplateCommand {

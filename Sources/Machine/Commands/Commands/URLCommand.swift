@@ -1,5 +1,3 @@
-import MachineCore
-
 /// `url`: prints the address of a machine's engine.
 enum URLCommand {
     static let verb = Verb(

@@ -1,5 +1,5 @@
 import Foundation
-import MachineCore
+import MachineModel
 
 /// `upgrade`: installs the newest engine from the guest's package sources, or a chosen one.
 enum UpgradeCommand {

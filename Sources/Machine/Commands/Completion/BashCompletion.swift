@@ -39,9 +39,7 @@ enum BashCompletion {
     private static func cases(_ command: Command, _ path: [String], _ model: CompletionModel, indent: Int) -> String {
         let path = path + [command.name]
         let body = command.subcommands.isEmpty ? leaf(command, path, model) : group(command, path, model)
-        let pattern = ([command.name] + command.aliases).joined(separator: "|")
-        let lines = ["\(pattern))"] + body.map { $0.isEmpty ? $0 : "    \($0)" } + ["    ;;"]
-        return lines.map { String(repeating: "    ", count: indent) + $0 }.joined(separator: "\n")
+        return CompletionModel.branch(for: command, opening: "", body, indent: indent)
     }
 
     private static func group(_ command: Command, _ path: [String], _ model: CompletionModel) -> [String] {

@@ -1,16 +1,18 @@
 import GoFlags
-import MachineCore
+import MachineModel
 
 /// The candidates for completion, shared by all shells.
 struct CompletionModel {
+    static let shells = ["bash", "zsh", "fish"]
+
     let program: String
     let commands: [Command]
     /// Flags before the command.
     let globals: [Flag]
 
-    init(program: String) {
+    init(program: String, commands: [Command]) {
         self.program = program
-        commands = CommandTable.all(program: program).map { command in
+        self.commands = commands.map { command in
             guard command.name == "create" else { return command }
             let drivers = DriverKind.allNames.flatMap { DriverFlag.byName[$0] ?? [] }.map(\.flag)
             var seen: Set<String> = []
@@ -41,7 +43,7 @@ struct CompletionModel {
 
     func words(for path: [String]) -> Words {
         switch path {
-        case ["completion"]: return .choices(CompletionScript.shells)
+        case ["completion"]: return .choices(CompletionModel.shells)
         case ["help"], ["h"]: return .choices(commands.map(\.name))
         case ["mount"], ["scp"]: return .machines
         case ["image", "build"], ["image", "load"]: return .files
@@ -64,6 +66,13 @@ struct CompletionModel {
     /// Returns the names of the flags that take a value, with dashes.
     static func valued(_ flags: [Flag]) -> [String] {
         flags.filter { $0.kind != .bool }.flatMap(\.dashedNames)
+    }
+
+    /// Returns a command's branch of a `case` statement, for bash and zsh.
+    static func branch(for command: Command, opening: String, _ body: [String], indent: Int) -> String {
+        let pattern = ([command.name] + command.aliases).joined(separator: "|")
+        let lines = ["\(opening)\(pattern))"] + (body + [";;"]).map { "    \($0)" }
+        return lines.map { String(repeating: "    ", count: indent) + $0 }.joined(separator: "\n")
     }
 
     /// Returns the text in single quotes, for bash and zsh.

@@ -4,11 +4,6 @@ public struct EnvironmentScript: Sendable {
     /// The command line to repeat in the hint, including the program's name.
     public let arguments: [String]
 
-    public init(shell: Shell, arguments: [String]) {
-        self.shell = shell
-        self.arguments = arguments
-    }
-
     /// Returns the lines that point `docker` at a machine.
     /// - Parameters:
     ///   - name: the machine's name.

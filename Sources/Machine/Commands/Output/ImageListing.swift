@@ -1,7 +1,7 @@
 import Foundation
 import GoFlags
 import GoTemplate
-import MachineCore
+import MachineModel
 
 /// A row of `image ls`: an image, a template, a custom layer or a swarmd disk.
 struct ImageListing: Sendable, Equatable {

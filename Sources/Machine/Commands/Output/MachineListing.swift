@@ -1,6 +1,6 @@
 import GoFlags
 import GoTemplate
-import MachineCore
+import MachineModel
 
 /// A row of `ls`.
 public struct MachineListing: Sendable, Equatable {

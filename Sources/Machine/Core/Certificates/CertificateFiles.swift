@@ -1,4 +1,6 @@
 import Foundation
+import MachineHost
+import MachineModel
 import X509
 
 /// The certificates in the store: a CA and a client certificate for all machines, and a server certificate for each machine.

@@ -1,5 +1,7 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 import Migration
 
 /// Suspension and checkpoints of one machine. `Machines` combines these steps for several machines at one instant. Methods that

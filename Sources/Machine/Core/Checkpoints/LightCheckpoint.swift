@@ -1,4 +1,6 @@
 import Foundation
+import MachineHost
+import MachineModel
 import Processes
 
 /// The files of light machines as of one instant. Their memory cannot be saved, so a rewind is a start after a power failure.

@@ -1,5 +1,6 @@
 import Foundation
 import Libvirt
+import MachineHost
 
 /// Saves machines as of one instant, and pauses them only briefly: their memory is copied while they run.
 ///

@@ -1,5 +1,7 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 
 /// Suspension and checkpoints of several machines at one instant. All machines are paused within milliseconds before any memory
 /// is saved, so that their states are consistent with each other.

@@ -1,5 +1,7 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 import Migration
 
 /// Copies the memory and the devices of a running machine to a file, without the pages that its template has. All calls block.

@@ -1,4 +1,5 @@
 import Foundation
+import MachineModel
 import Processes
 
 /// Installs software in a running machine, through SSH.

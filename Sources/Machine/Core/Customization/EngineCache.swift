@@ -1,6 +1,8 @@
 import Crypto
 import DockerAPI
 import Foundation
+import MachineHost
+import MachineModel
 import Processes
 
 /// The engines that were downloaded or unpacked, in `cache/engines/`. Each is an archive in the form of Docker's static ones.

@@ -1,5 +1,7 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 import Migration
 
 /// Templates in the storage pool. All calls block.

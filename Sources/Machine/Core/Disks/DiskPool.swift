@@ -1,5 +1,7 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 
 /// The libvirt storage pool with the base images and the machines' disks.
 ///

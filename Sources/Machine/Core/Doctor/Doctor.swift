@@ -1,5 +1,7 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 import Processes
 
 /// Checks everything that machines need on this host, and suggests remedies.
@@ -255,9 +257,9 @@ public struct Doctor: Sendable {
                     return [Finding(.good, "network", "\"\(name)\" has \(network.subnet)")]
                 }
                 let subnet = try LabNetwork.freeSubnet(connection)
-                guard subnet == LabNetwork.defaultSubnet else {
+                guard subnet == IPv4Subnet.standard else {
                     return [
-                        Finding(.warning, "network", "\(LabNetwork.defaultSubnet) is taken; the lab network will have \(subnet)")
+                        Finding(.warning, "network", "\(IPv4Subnet.standard) is taken; the lab network will have \(subnet)")
                     ]
                 }
                 return [Finding(.good, "network", "\(subnet) is free")]

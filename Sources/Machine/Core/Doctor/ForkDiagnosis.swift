@@ -1,5 +1,6 @@
 import Foundation
 import Libvirt
+import MachineModel
 
 /// Reports whether machines are forked on this host, and whether forks share memory.
 struct ForkDiagnosis: Sendable, Equatable {

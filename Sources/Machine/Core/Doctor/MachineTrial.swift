@@ -1,4 +1,7 @@
 import Foundation
+import MachineHost
+import MachineModel
+import MachineRegistry
 import Processes
 
 /// Tries what users do first: creates a light machine in an instance of its own, runs a container, and uses the network.

@@ -1,5 +1,7 @@
 import DockerAPIClient
 import Foundation
+import MachineModel
+import MachineRegistry
 
 /// Reports where images come from, and whether the machines that are running can pull them.
 struct RegistryDiagnosis: Sendable {

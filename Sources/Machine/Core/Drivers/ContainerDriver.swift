@@ -1,10 +1,11 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 import Processes
 
 /// Runs machines as system containers: the same guest image on this computer's kernel, through libvirt's LXC driver.
 struct ContainerDriver: DomainDriver {
-    static let uri = "lxc:///system"
 
     let host: LibvirtHost
     let store: MachineStore
@@ -203,5 +204,5 @@ struct ContainerDriver: DomainDriver {
 
 extension DriverConfiguration {
     /// True for a container, false for a virtual machine or another host.
-    var isContainer: Bool { libvirtURI == ContainerDriver.uri }
+    var isContainer: Bool { libvirtURI == LibvirtHost.containerURI }
 }

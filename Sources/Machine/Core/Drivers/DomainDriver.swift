@@ -1,5 +1,8 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
+import MachineRegistry
 import Processes
 
 /// A driver whose machines are libvirt domains on the lab network: virtual machines or containers.
@@ -27,7 +30,7 @@ extension DomainDriver {
     var name: String { configuration.machineName }
     /// The machine's name in libvirt, also of its disk.
     var domainName: String { configuration.domainName ?? name }
-    var networkName: String { configuration.network ?? LabNetwork.baseName }
+    var networkName: String { configuration.network ?? LibvirtNames.baseNetwork }
     var privateNetworks: [PrivateNetwork] { (configuration.cards ?? []).map { PrivateNetwork(card: $0, store: store) } }
     var resources: SharedResources { SharedResources(host: host, store: store) }
     var managesLogin: Bool { true }

@@ -1,4 +1,6 @@
 import Foundation
+import MachineHost
+import MachineModel
 import Processes
 
 /// Controls the host behind a machine.
@@ -38,9 +40,6 @@ protocol Driver: Sendable {
     /// - Returns: the new configuration; nil if nothing has changed.
     func updateSwarmd(log: @escaping Log) async throws -> DriverConfiguration?
 }
-
-/// Receives one line of progress.
-public typealias Log = @Sendable (String) -> Void
 
 extension Driver {
     var managesLogin: Bool { false }

@@ -2,6 +2,8 @@ import Crypto
 import DockerAPI
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 import Processes
 import Synchronization
 

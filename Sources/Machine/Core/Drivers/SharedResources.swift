@@ -1,5 +1,7 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 
 /// Prepares the resources that machines on one libvirt share: guest images, swarmd disks and the network.
 ///

@@ -1,5 +1,7 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 import Processes
 
 /// A root shell through the QEMU guest agent. Requires neither a network nor a key.

@@ -1,4 +1,5 @@
 import Foundation
+import MachineModel
 
 /// The engine's `daemon.json`. The machine's owner may edit it, too, so that only entries of this program change.
 struct DaemonFile {

@@ -1,4 +1,5 @@
 import Foundation
+import MachineModel
 
 /// The engine options of a machine, divided between `daemon.json` and the engine's command line. The engine refuses to start if an option
 /// is at both places.

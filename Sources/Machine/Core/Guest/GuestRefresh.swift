@@ -1,4 +1,5 @@
 import Foundation
+import MachineModel
 import Processes
 
 /// Gives a guest whose memory was restored new random numbers and the time. Otherwise its clock would continue where it stood, and two

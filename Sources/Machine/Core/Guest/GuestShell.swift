@@ -1,4 +1,5 @@
 import Foundation
+import MachineModel
 import Processes
 
 /// A root shell on a machine.

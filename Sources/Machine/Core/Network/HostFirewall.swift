@@ -1,4 +1,5 @@
 import Foundation
+import MachineModel
 
 /// The programs that filter packets on this computer. Knows the commands that let machines pass: for good, and in all of libvirt's
 /// networks, whose bridges are called `virbr…`.

@@ -1,5 +1,8 @@
 import Foundation
 import Glibc
+import IPAddresses
+import MachineHost
+import MachineModel
 
 /// This host's network interfaces.
 enum HostInterfaces {
@@ -27,17 +30,9 @@ enum HostInterfaces {
     /// This host's IPv4 routes.
     static func routes() -> [Route] { routes(in: String(kernelFile: "/proc/net/route")) }
 
-    /// Parses `/proc/net/route` (proc(5)).
     static func routes(in table: String) -> [Route] {
-        table.split(separator: "\n").dropFirst().compactMap { line in
-            let fields = line.split(whereSeparator: \.isWhitespace)
-            // The kernel prints numbers of network byte order as if they were its own.
-            guard fields.count > 7, let destination = UInt32(fields[1], radix: 16), let mask = UInt32(fields[7], radix: 16) else {
-                return nil
-            }
-            return Route(
-                interface: String(fields[0]),
-                destination: IPv4Subnet(host: UInt32(bigEndian: destination), prefix: mask.nonzeroBitCount))
+        table.split(separator: "\n").compactMap { KernelRoute(line: $0) }.map {
+            Route(interface: $0.interface, destination: IPv4Subnet(host: $0.destination.base, prefix: $0.destination.length))
         }
     }
 

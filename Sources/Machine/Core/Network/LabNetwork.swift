@@ -1,15 +1,13 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 
 /// The libvirt network of the machines. Each machine has an address reservation, so its address never changes.
 ///
 /// Each store has one, and one more for each other subnet that machines ask for. It is created with its first machine and removed with
 /// its last one. All calls block.
 struct LabNetwork: Sendable {
-    /// The name without the store's suffix (``LibvirtNames``).
-    static let baseName = "swarmlab"
-    static let defaultSubnet = IPv4Subnet(host: 0xC0A8_6301, prefix: 24)  // 192.168.99.1/24
-
     let network: Network
     let subnet: IPv4Subnet
 
@@ -110,7 +108,7 @@ struct LabNetwork: Sendable {
     }
 
     /// Returns true for the name of a store's own network, and false for another libvirt network.
-    private static func isOwn(_ name: String) -> Bool { name.prefix { $0 != "@" && $0 != "+" } == baseName }
+    private static func isOwn(_ name: String) -> Bool { name.prefix { $0 != "@" && $0 != "+" } == LibvirtNames.baseNetwork }
 
     static func find(_ connection: Connection, name: String) throws -> LabNetwork? {
         try connection.network(named: name).map(LabNetwork.init)
@@ -180,7 +178,7 @@ struct LabNetwork: Sendable {
             chosen = free
         }
         let name = try Self.freeName(names, taken: taken, network: network.name)
-        let reservation = Reservation(name: name, mac: Self.mac(for: chosen), address: IPv4Subnet.text(chosen))
+        let reservation = Reservation(name: name, mac: IPv4Subnet.mac(for: chosen), address: IPv4Subnet.text(chosen))
         try add(reservation, to: known)
         return reservation
     }
@@ -233,13 +231,6 @@ struct LabNetwork: Sendable {
         try network.undefine()
         return true
     }
-
-    /// Derives the MAC address from the IP address. dnsmasq remembers leases for an hour, and would deny the address to a new
-    /// machine with another MAC.
-    static func mac(for address: UInt32) -> String {
-        let bytes: [UInt32] = [0x52, 0x54, 0x00, address >> 16 & 0xff, address >> 8 & 0xff, address & 0xff]
-        return bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined(separator: ":")
-    }
 }
 
 extension LabNetwork {
@@ -248,7 +239,7 @@ extension LabNetwork {
     /// Each address belongs to a MAC address from the beginning. After a change of these entries, libvirt replaces all firewall rules of
     /// the network, which takes half a second and interrupts connections.
     static func xml(name: String, subnet: IPv4Subnet) -> String {
-        let hosts = subnet.preparedAddresses.map { "<host mac='\(mac(for: $0))' ip='\(IPv4Subnet.text($0))'/>" }
+        let hosts = subnet.preparedAddresses.map { "<host mac='\(IPv4Subnet.mac(for: $0))' ip='\(IPv4Subnet.text($0))'/>" }
         return """
             <network>
               <name>\(XMLText.escape(name))</name>
@@ -294,7 +285,7 @@ extension LabNetwork {
         }
         return reader.elements(at: "/network/ip/dhcp/host").compactMap { host in
             guard let mac = host["mac"], let address = host["ip"] else { return nil }
-            let isPrepared = host["name"] == nil && IPv4Subnet.number(address).map(Self.mac) == mac
+            let isPrepared = host["name"] == nil && IPv4Subnet.number(address).map(IPv4Subnet.mac) == mac
             return Address(name: host["name"] ?? names[address], mac: mac, address: address, isPrepared: isPrepared)
         }
     }

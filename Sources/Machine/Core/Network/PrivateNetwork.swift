@@ -1,5 +1,7 @@
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 
 /// The libvirt network behind a ``NetworkCard``: a bridge between the machines of one store, without this computer.
 ///

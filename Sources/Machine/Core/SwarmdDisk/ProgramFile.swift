@@ -1,4 +1,5 @@
 import Foundation
+import MachineModel
 
 /// An executable for machines (ELF-64: System V ABI, "Object Files" and "Dynamic Linking").
 struct ProgramFile: Sendable, Equatable {

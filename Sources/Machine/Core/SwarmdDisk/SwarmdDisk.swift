@@ -1,6 +1,8 @@
 import Crypto
 import DockerAPI
 import Foundation
+import MachineHost
+import MachineModel
 import Processes
 
 /// Builds the disk that installs `swarmd` in machines, so that swarmd can change without a new guest image. It consists of the

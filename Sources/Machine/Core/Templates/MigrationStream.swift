@@ -1,6 +1,7 @@
 import Foundation
 import Glibc
 import Libvirt
+import MachineModel
 import Migration
 
 /// Transfers a guest's state out of or into QEMU, as a migration stream through a pipe.

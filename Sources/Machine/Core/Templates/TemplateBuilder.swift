@@ -2,6 +2,8 @@ import Crypto
 import DockerAPI
 import Foundation
 import Libvirt
+import MachineHost
+import MachineModel
 
 /// Builds templates: boots a machine without identity, waits until its engine answers, and freezes it.
 struct TemplateBuilder: Sendable {

@@ -2,6 +2,7 @@ import Crypto
 import DockerAPI
 import Foundation
 import Libvirt
+import MachineHost
 
 /// Everything that a template depends on. If any part changes, so does the digest.
 struct TemplateRecipe: Sendable {

@@ -58,25 +58,9 @@ extension EngineClient {
         since: Timestamp, begun: @Sendable () async throws -> Void,
         each: @Sendable (_ container: String, _ isRemoved: Bool) async -> Void
     ) async throws {
-        var request = Request(.GET, "/events")
-        request.query = [
-            ("since", Self.instant(since)),
-            ("filters", try Self.filters(["type": ["container"], "event": Self.lifeEvents])),
-        ]
-        request.timeout = nil
-        try await stream(request) { _, response in
-            try await begun()
-            let decoder = JSONDecoder()
-            var lines = LineSplitter()
-            while let bytes = try await response.next() {
-                lines.append(bytes)
-                while let line = lines.next() {
-                    guard let message = try? decoder.decode(EventMessage.self, from: Data(line.readableBytesView)),
-                        message.kind == "container", Self.lifeEvents.contains(message.action)
-                    else { continue }
-                    await each(message.actor.id, message.action == "destroy")
-                }
-            }
+        try await events(since: since, filters: ["type": ["container"], "event": Self.lifeEvents], begun: begun) { message in
+            guard message.kind == "container", Self.lifeEvents.contains(message.action) else { return }
+            await each(message.actor.id, message.action == "destroy")
         }
     }
 }

@@ -47,11 +47,21 @@ extension EngineClient {
         of nodeID: String, since: Timestamp, begun: @Sendable () async throws -> Void,
         each: @Sendable (ContainerEvent) async -> Void
     ) async throws {
-        var request = Request(.GET, "/events")
         let filters = [
             "type": ["container"], "event": ["die", "oom", "destroy", "health_status"],
             "label": ["\(TaskLabels.nodeID)=\(nodeID)"],
         ]
+        try await events(since: since, filters: filters, begun: begun) { message in
+            if let event = ContainerEvent(message) { await each(event) }
+        }
+    }
+
+    /// Passes on the engine's events until the stream ends.
+    func events(
+        since: Timestamp, filters: [String: [String]], begun: @Sendable () async throws -> Void,
+        each: @Sendable (EventMessage) async -> Void
+    ) async throws {
+        var request = Request(.GET, "/events")
         request.query = [("since", Self.instant(since)), ("filters", try Self.filters(filters))]
         request.timeout = nil
         try await stream(request) { _, response in
@@ -61,10 +71,9 @@ extension EngineClient {
             while let bytes = try await response.next() {
                 lines.append(bytes)
                 while let line = lines.next() {
-                    guard let message = try? decoder.decode(EventMessage.self, from: Data(line.readableBytesView)),
-                        let event = ContainerEvent(message)
-                    else { continue }
-                    await each(event)
+                    if let message = try? decoder.decode(EventMessage.self, from: Data(line.readableBytesView)) {
+                        await each(message)
+                    }
                 }
             }
         }

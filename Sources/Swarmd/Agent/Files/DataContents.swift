@@ -25,31 +25,28 @@ struct DataContents {
         let raw = try raw(reference)
         guard let language = data[reference.id]?.templating?.name.nonEmpty else { return raw }
         guard language == "golang" else { throw InvalidTask("unknown template driver \(language)") }
-        let noun = reference.kind == .secret ? "secret" : "config"
         let expanded = try templates.expand(
-            String(decoding: raw, as: UTF8.self), of: "expanding \(noun) \(reference.name) failed",
+            String(decoding: raw, as: UTF8.self), of: "expanding \(reference.kind.noun) \(reference.name) failed",
             functions: ["secret": lookup(.secret), "config": lookup(.config), "env": lookupEnvironment()])
         return Array(expanded.utf8)
     }
 
     private func raw(_ reference: DataReference) throws -> [UInt8] {
         guard let found = data[reference.id], let bytes = Data(base64Encoded: found.data) else {
-            throw InvalidTask(
-                "\(reference.kind == .secret ? "secret" : "config") \(reference.name) is not available on this node")
+            throw InvalidTask("\(reference.kind.noun) \(reference.name) is not available on this node")
         }
         return Array(bytes)
     }
 
     /// Returns a template function that reads another secret or config of the task, by file name, without expanding it.
     private func lookup(_ kind: TaskData.Kind) -> Template.Function {
-        let word = kind == .secret ? "secret" : "config"
         var texts: [String: String] = [:]
         for reference in references where reference.kind == kind {
             texts[reference.file] = (try? raw(reference)).map { String(decoding: $0, as: UTF8.self) }
         }
         return { [texts] arguments throws(Template.FunctionError) in
             let name = try TaskTemplates.singleArgument(arguments)
-            guard let text = texts[name] else { throw Template.FunctionError("\(word) target \(name) not found") }
+            guard let text = texts[name] else { throw Template.FunctionError("\(kind.noun) target \(name) not found") }
             return .string(text)
         }
     }

@@ -32,24 +32,6 @@ extension DataPlane {
     public func redirectNames(_ redirection: NameRedirection) async throws {}
 }
 
-/// A container's place in a swarm network.
-public struct ContainerEndpoint: Sendable, Equatable {
-    public var networkID: String
-    /// The ID of the engine's network.
-    public var network: String
-    /// Without the prefix length; nil in a node-local network, where the engine chooses it.
-    public var address: IPv4Address?
-    /// The DNS server; nil in the ingress network and in node-local ones, which have no names.
-    public var resolver: IPv4Address?
-
-    public init(networkID: String, network: String, address: IPv4Address?, resolver: IPv4Address?) {
-        self.networkID = networkID
-        self.network = network
-        self.address = address
-        self.resolver = resolver
-    }
-}
-
 /// A data plane without networks, for tests and nodes that need none.
 public struct NoDataPlane: DataPlane {
     public init() {}

@@ -54,7 +54,7 @@ enum EngineNetworks {
         /// The ID of the swarm network it represents.
         var network: String { labels?[NetworkLabel.network] ?? "" }
         var isGatewayBridge: Bool { network.isEmpty }
-        var isOverlay: Bool { options?[EngineNetworks.bridgeOption] == LinkPlan.bridge(of: network) }
+        var isOverlay: Bool { Network.isOverlay(network, options: options) }
         var isLocal: Bool { !isGatewayBridge && !isOverlay }
 
         /// Returns true if containers can join it. A different MTU is accepted, because the network may be in use.

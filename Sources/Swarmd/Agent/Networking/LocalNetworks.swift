@@ -2,13 +2,14 @@ import DockerAPI
 import DockerAPIClient
 import Logging
 import SwarmModel
+import SwarmSupport
 
 /// Creates and removes this node's instances of node-local swarm networks, such as macvlan networks.
 actor LocalNetworks {
     private let engine: EngineClient
     private let logger: Logger
     /// Creations and removals run in turn, so that no task gets a network that is about to disappear.
-    private var last: Task<String?, any Error>?
+    private var turns = Turns()
 
     init(engine: EngineClient, logger: Logger) {
         self.engine = engine
@@ -21,9 +22,8 @@ actor LocalNetworks {
     func endpoints(of task: TaskRecord, besides overlays: [ContainerEndpoint]) async throws -> [ContainerEndpoint] {
         var endpoints = overlays
         for (index, attachment) in task.networks.enumerated() {
-            guard let spec = attachment.localSpec,
-                let id = try await inTurn({ try await $0.network(for: spec, of: attachment.networkID) })
-            else { continue }
+            guard let spec = attachment.localSpec else { continue }
+            let id = try await turns.add { [engine] in try await engine.network(for: spec, of: attachment.networkID) }.value
             let endpoint = ContainerEndpoint(networkID: attachment.networkID, network: id, address: nil, resolver: nil)
             endpoints.insert(endpoint, at: min(index, endpoints.count))
         }
@@ -33,25 +33,15 @@ actor LocalNetworks {
     /// - Parameter needed: returns the swarm's IDs of the networks that this node's tasks use.
     func removeAll(except needed: @escaping @Sendable () async -> Set<String>) async {
         do {
-            _ = try await inTurn { engine in
+            try await turns.add { [engine] in
                 let (present, needed) = (try await engine.swarmNetworks(), await needed())
                 for network in present where network.isLocal && !needed.contains(network.network) {
                     try await engine.removeNetwork(network.id)
                 }
-                return nil
-            }
+            }.value
         } catch {
             logger.debug("cannot remove node-local networks yet", metadata: ["error": "\(error)"])
         }
-    }
-
-    private func inTurn(_ step: @escaping @Sendable (EngineClient) async throws -> String?) async throws -> String? {
-        let task = Task { [last, engine] in
-            _ = await last?.result
-            return try await step(engine)
-        }
-        last = task
-        return try await task.value
     }
 }
 

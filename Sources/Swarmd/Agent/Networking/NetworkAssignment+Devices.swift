@@ -2,6 +2,6 @@ import SwarmModel
 
 /// The names of a network's devices, the same on every node.
 extension NetworkAssignment {
-    var bridge: String { LinkPlan.bridge(of: id) }
+    var bridge: String { Network.bridge(of: id) }
     var tunnel: String { LinkPlan.tunnel(of: id) }
 }

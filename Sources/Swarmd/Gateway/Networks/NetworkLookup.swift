@@ -54,7 +54,7 @@ struct NetworkLookup: Sendable {
 
         /// For the local counterpart of a swarm network: the swarm's ID.
         var swarmID: String? { labels?[NetworkLabel.network].nonEmpty }
-        var isOverlay: Bool { swarmID.map { options?[NetworkOption.bridge] == Network.bridge(of: $0) } ?? false }
+        var isOverlay: Bool { swarmID.map { Network.isOverlay($0, options: options) } ?? false }
 
         enum CodingKeys: String, CodingKey {
             case options = "Options"

@@ -62,9 +62,17 @@ public struct Network: Codable, Sendable, Equatable {
 
     /// Returns the bytes that the tunnel adds to a packet.
     public static func overhead(isEncrypted: Bool, overIPv6: Bool) -> Int {
-        let header = overIPv6 ? 40 : 20
-        // Ethernet 14, VXLAN 8, UDP 8. WireGuard carries them over IPv6, and adds 32 and UDP again.
-        return isEncrypted ? 30 + 40 + 40 + header : 30 + header
+        // Ethernet 14, VXLAN 8, UDP 8, and the IP header. WireGuard carries them over IPv6.
+        isEncrypted ? 30 + 40 + wireGuardOverhead(overIPv6: overIPv6) : 30 + (overIPv6 ? 40 : 20)
+    }
+
+    /// Returns the bytes that WireGuard adds to a packet: header 16, tag 16, UDP 8, IPv4 20 or IPv6 40. Its padding never exceeds the
+    /// device's MTU.
+    public static func wireGuardOverhead(overIPv6: Bool) -> Int { overIPv6 ? 80 : 60 }
+
+    /// Returns true if an engine's network with these options stands for the overlay network with this ID.
+    public static func isOverlay(_ id: String, options: [String: String]?) -> Bool {
+        options?[NetworkOption.bridge] == bridge(of: id)
     }
 }
 

@@ -5,10 +5,5 @@ public struct NFTablesError: Error, Equatable, CustomStringConvertible {
     /// The program's error message, or the reason why it did not run.
     public var message: String
 
-    public init(command: String, message: String) {
-        self.command = command
-        self.message = message
-    }
-
     public var description: String { "\(command): \(message)" }
 }

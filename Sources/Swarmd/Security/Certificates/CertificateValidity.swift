@@ -6,11 +6,6 @@ public struct CertificateValidity: Sendable, Hashable {
     public var notBefore: Date
     public var notAfter: Date
 
-    public init(notBefore: Date, notAfter: Date) {
-        self.notBefore = notBefore
-        self.notAfter = notAfter
-    }
-
     /// Returns true if the certificate is valid at `now`.
     public func contains(_ now: Date) -> Bool { notBefore <= now && now <= notAfter }
 

@@ -193,7 +193,7 @@ import Testing
         for text in [
             await message { try await checkpoints.create("a") }, await message { try await checkpoints.rewind(to: "a") },
             await message { try checkpoints.all() }, await message { try await checkpoints.remove("a") },
-        ] { #expect(text == "lab \"three\" is not up (lab up)") }
+        ] { #expect(text == "lab \"three\" is not up (lab up three)") }
     }
 
     @Test func `rewind refuses a lab whose machines have changed`() async throws {

@@ -66,8 +66,8 @@ import Testing
         let fixture = LabFixture()
         defer { fixture.end() }
         let suspension = LabSuspension(try fixture.workspace(three))
-        #expect(await message { try await suspension.suspend() } == "lab \"three\" is not up (lab up)")
-        #expect(await message { try await suspension.resume() } == "lab \"three\" is not up (lab up)")
+        #expect(await message { try await suspension.suspend() } == "lab \"three\" is not up (lab up three)")
+        #expect(await message { try await suspension.resume() } == "lab \"three\" is not up (lab up three)")
     }
 
     @Test func `a failed suspension can be repeated or undone`() async throws {

@@ -1,6 +1,6 @@
 import Foundation
 import LabFakes
-import MachineCore
+import MachineHost
 import Testing
 
 @testable import LabCore
@@ -15,6 +15,22 @@ struct FaultListTests {
 
     static let file = "name: t\nmachines: {a: manager, b: worker, c: worker}\n"
 
+    @Test func `a damaged list is an error until all faults are healed`() async throws {
+        let lab = LabFixture()
+        defer { lab.end() }
+        _ = try await lab.up(Self.file)
+        let workspace = try lab.workspace(Self.file)
+        let list = FaultList(workspace)
+        try await list.begin(Self.fault(.cut, ["a"]))
+        try Data("[{".utf8).write(to: workspace.store.faultFile("t"))
+        let error = #expect(throws: LabError.self) { try list.all() }
+        #expect(error?.description.contains("lab heal t") == true)
+        await #expect(throws: LabError.self) { try await list.begin(Self.fault(.cut, ["b"])) }
+        await #expect(throws: LabError.self) { try await list.heal(["a"]) }
+        try await list.heal()
+        #expect(try list.all() == [])
+    }
+
     @Test func `healing one machine leaves the faults of others`() async throws {
         let lab = LabFixture()
         defer { lab.end() }
@@ -23,13 +39,13 @@ struct FaultListTests {
         let list = FaultList(workspace)
         try await Self.fault(.cut, ["a", "b"], [.from: "c"]).apply(to: workspace)
         try await list.heal(["a"])
-        #expect(list.all().map(\.fault.description) == ["cut b --from c"])
+        #expect(try list.all().map(\.fault.description) == ["cut b --from c"])
         try await list.heal(["c"])
-        #expect(list.all() == [])
+        #expect(try list.all() == [])
         // Everyone else.
         try await Self.fault(.cut, ["a"]).apply(to: workspace)
         try await list.heal(["b"])
-        #expect(list.all().map(\.fault.description) == ["cut a --from c"])
+        #expect(try list.all().map(\.fault.description) == ["cut a --from c"])
     }
 
     @Test func `simultaneous faults are all recorded`() async throws {
@@ -42,9 +58,9 @@ struct FaultListTests {
             fault.name = "\(number)"
             try await fault.apply(to: workspace)
         }
-        #expect(FaultList(workspace).all().count == 20)
+        #expect(try FaultList(workspace).all().count == 20)
         try await FaultList(workspace).heal(named: "7")
-        #expect(Set(FaultList(workspace).all().compactMap(\.fault.name)) == Set((1...20).map { "\($0)" }).subtracting(["7"]))
+        #expect(try Set(FaultList(workspace).all().compactMap(\.fault.name)) == Set((1...20).map { "\($0)" }).subtracting(["7"]))
     }
 
     @Test func `a fault that one machine cannot have changes none`() async throws {
@@ -60,7 +76,7 @@ struct FaultListTests {
             try await Self.fault(.slow, ["a"], [.delay: "1s"]).apply(to: workspace)
         }
         #expect(error?.description.contains("b: no netem") ?? false)
-        #expect(FaultList(workspace).all() == [])
+        #expect(try FaultList(workspace).all() == [])
         #expect(!lab.fleet.calls.contains { $0.contains("begin") })
     }
 
@@ -116,10 +132,10 @@ struct FaultListTests {
         _ = try await checkpoints.create("broken")
         try await list.heal()
         _ = try await checkpoints.rewind(to: "broken")
-        #expect(list.all().map(\.fault.description) == ["pause b --process docker"])
-        let entry = try #require(list.all().first)
+        #expect(try list.all().map(\.fault.description) == ["pause b --process docker"])
+        let entry = try #require(try list.all().first)
         #expect(entry.end.timeIntervalSinceNow <= 60)
         _ = try await checkpoints.rewind(to: "healthy")
-        #expect(list.all() == [])
+        #expect(try list.all() == [])
     }
 }

@@ -1,7 +1,7 @@
 import Foundation
 import LabFakes
 import LabFile
-import MachineCore
+import MachineHost
 import Testing
 
 @testable import LabCore

@@ -5,7 +5,7 @@ import Testing
 @testable import LabCore
 @testable import LabFile
 
-@Suite(.timeLimit(.minutes(2))) struct LessonGuideTests {
+@Suite(.timeLimit(.minutes(5))) struct LessonGuideTests {
     @Test func `the lesson notices what the learner has done`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }

@@ -1,5 +1,5 @@
 import LabFakes
-import MachineCore
+import MachineModel
 import Testing
 
 @testable import LabCore

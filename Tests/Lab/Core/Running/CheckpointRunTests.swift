@@ -169,7 +169,7 @@ import Testing
         let notUp = await #expect(throws: LabError.self) {
             _ = try await report(tutorial, fixture, options: .init(from: "step-3"))
         }
-        #expect(notUp?.description == "lab \"t\" is not up (lab up)")
+        #expect(notUp?.description == "lab \"t\" is not up (lab up t)")
         _ = try await report(tutorial, fixture, options: .init(runner: .init(createsCheckpoints: true)))
         try await LabCheckpoints(fixture.workspace(tutorial)).create("mine")
         let byHand = await #expect(throws: LabError.self) {

@@ -1,6 +1,6 @@
 import Foundation
 import LabFakes
-import MachineCore
+import MachineModel
 import Synchronization
 import Testing
 

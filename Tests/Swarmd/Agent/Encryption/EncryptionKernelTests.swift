@@ -61,7 +61,7 @@ struct EncryptionKernelTests {
     private func container(_ host: Int, on node: Int) throws -> NetworkNamespace {
         let container = try NetworkNamespace()
         try NetworkNamespace.join((hosts[node - 1], "veth\(host)"), (container, "eth0"), mtu: 1370)
-        try hosts[node - 1].sh("ip link set veth\(host) master \(LinkPlan.bridge(of: NetworksSample.id(1)))")
+        try hosts[node - 1].sh("ip link set veth\(host) master \(Network.bridge(of: NetworksSample.id(1)))")
         let mac = MACAddress(overlay: IPv4Address(0x0A00_0100 + UInt32(host)))
         try container.sh("ip link set eth0 address \(mac) && ip addr add 10.0.1.\(host)/24 dev eth0")
         return container
@@ -97,7 +97,7 @@ struct EncryptionKernelTests {
         try hosts[1].sh(
             "ip link add plain type vxlan id 4097 dstport 4789 local 10.77.0.2 nolearning && ip addr add 10.0.1.7/24 dev plain")
         try hosts[1].sh("ip link set plain up && bridge fdb add \(mac) dev plain dst 10.77.0.1")
-        try hosts[1].sh("ip link del \(LinkPlan.bridge(of: NetworksSample.id(1)))")
+        try hosts[1].sh("ip link del \(Network.bridge(of: NetworksSample.id(1)))")
         try hosts[1].sh("ip neigh replace 10.0.1.5 lladdr \(mac) dev plain")
         /// Returns the number of echo requests that the container received.
         func count() throws -> String { try one.sh("awk '/^Icmp:/ { print $10 }' /proc/net/snmp") }

@@ -24,7 +24,7 @@ struct FastPathRulesTests {
         found.tunnels = [LinkPlan.tunnel(of: NetworksSample.id(1)): index]
         found.all = ports.map { name, host in
             let mac = MACAddress(overlay: IPv4Address(0x0A00_0100 + UInt32(host)))
-            return ContainerPort(bridge: LinkPlan.bridge(of: NetworksSample.id(1)), name: name, index: 8, mac: mac)
+            return ContainerPort(bridge: Network.bridge(of: NetworksSample.id(1)), name: name, index: 8, mac: mac)
         }
         return found
     }

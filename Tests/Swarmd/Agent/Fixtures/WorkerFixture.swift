@@ -95,9 +95,16 @@ final class WorkerFixture: Sendable {
 
     /// Waits until a task has reached a state.
     func wait(for id: String, _ state: TaskState) async throws -> TaskRecord.Status {
-        try await wait("\(id) to be \(state)") {
-            let status = await self.status(of: id)
-            return status?.state == state ? status : nil
+        do {
+            return try await wait("\(id) to be \(state)") {
+                let status = await self.status(of: id)
+                return status?.state == state ? status : nil
+            }
+        } catch let error as Unmet {
+            let container = await engine.container(of: id)?.state ?? "missing"
+            throw Unmet(
+                description: "\(error): its container is \(container), and its status \(String(describing: await status(of: id)))"
+            )
         }
     }
 
@@ -107,8 +114,8 @@ final class WorkerFixture: Sendable {
 
     @discardableResult
     static func wait<Value>(_ what: String, for condition: () async -> Value?) async throws -> Value {
-        let end = ContinuousClock.now + .seconds(60)
-        while ContinuousClock.now < end {
+        // Attempts instead of a deadline, because tests that compute may take all threads for a minute.
+        for _ in 0..<12_000 {
             if let value = await condition() { return value }
             try await Task.sleep(for: .milliseconds(5))
         }

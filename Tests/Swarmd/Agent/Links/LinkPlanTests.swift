@@ -35,7 +35,7 @@ struct LinkPlanTests {
     }
 
     @Test func `link names fit into the kernel's 15 bytes`() {
-        #expect(LinkPlan.bridge(of: NetworksSample.id(1)).utf8.count < 16)
+        #expect(Network.bridge(of: NetworksSample.id(1)).utf8.count < 16)
         #expect(LinkPlan.tunnel(of: NetworksSample.id(1)).utf8.count < 16)
         #expect(
             LinkPlan.isManaged("swb-abc") && LinkPlan.isManaged("swv-abc") && !LinkPlan.isManaged("docker0")

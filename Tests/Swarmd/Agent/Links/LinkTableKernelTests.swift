@@ -47,7 +47,7 @@ struct LinkTableKernelTests {
     private func container(_ host: Int, on node: Int) throws -> NetworkNamespace {
         let container = try NetworkNamespace()
         try NetworkNamespace.join((hosts[node - 1], "veth\(host)"), (container, "eth0"), mtu: 1450)
-        try hosts[node - 1].sh("ip link set veth\(host) master \(LinkPlan.bridge(of: NetworksSample.id(1)))")
+        try hosts[node - 1].sh("ip link set veth\(host) master \(Network.bridge(of: NetworksSample.id(1)))")
         let mac = MACAddress(overlay: IPv4Address(0x0A00_0100 + UInt32(host)))
         try container.sh(
             "ip link set eth0 address \(mac) && ip addr add 10.0.1.\(host)/24 dev eth0 && ip route add default via 10.0.1.\(250 + node)"

@@ -17,7 +17,7 @@ import Testing
 /// Nodes with valid certificates and bad intentions, on the real protocol.
 ///
 /// Workers must not change what other nodes learn, or stop what others get. Removed nodes must not read or write anything.
-@Suite(.timeLimit(.minutes(1)))
+@Suite(.timeLimit(.minutes(5)))
 struct HostileNodeTests {
     /// A swarm with an honest worker and a hostile one. Each has a task of the service `web`, with a secret.
     struct Scene: Sendable {

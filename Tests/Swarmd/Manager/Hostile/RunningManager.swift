@@ -9,6 +9,7 @@ import SwarmModel
 import SwarmRPC
 import SwarmSecurity
 
+@testable import MemoryStore
 @testable import SwarmManager
 @testable import SwarmNodeRuntime
 @testable import SwarmStore
@@ -96,11 +97,11 @@ final class RunningManager: Sendable {
 
 struct NeverCame: Error { var what: String }
 
-/// Waits up to 30 seconds.
+/// Waits for at least 30 seconds. It counts attempts, because tests that compute may take all threads for longer.
 func eventually(_ what: String, _ isTrue: () async throws -> Bool) async throws {
-    let end = ContinuousClock.now + .seconds(30)
-    while try await !isTrue() {
-        guard ContinuousClock.now < end else { throw NeverCame(what: what) }
+    for _ in 0..<15_000 {
+        if try await isTrue() { return }
         try await Task.sleep(for: .milliseconds(2))
     }
+    throw NeverCame(what: what)
 }

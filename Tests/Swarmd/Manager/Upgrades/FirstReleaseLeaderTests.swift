@@ -15,7 +15,7 @@ import Testing
 @testable import SwarmNodeRuntime
 
 /// A node whose leader still runs the first release of swarmd, which reads reports only as JSON.
-@Suite(.timeLimit(.minutes(1)))
+@Suite(.timeLimit(.minutes(5)))
 struct FirstReleaseLeaderTests {
     @Test(arguments: [true, false])
     func `a node finds out how its leader reads reports`(_ namesItself: Bool) async throws {

@@ -6,6 +6,7 @@ import SwarmStore
 import SwiftProtobuf
 import Testing
 
+@testable import MemoryStore
 @testable import SwarmManager
 @testable import SwarmNodeRuntime
 

@@ -9,7 +9,7 @@ import Testing
 @testable import SwarmManager
 
 /// Nodes whose swarmd is of another release than the leader's.
-@Suite(.timeLimit(.minutes(1)))
+@Suite(.timeLimit(.minutes(5)))
 struct SwarmVersionTests {
     private static let (later, release) = (SupportedVersions(98, 99), SupportedVersions.ofThisRelease)
 

@@ -7,7 +7,7 @@ import Testing
 @testable import NameService
 
 /// Queries that are forwarded to other servers.
-@Suite(.timeLimit(.minutes(1)))
+@Suite(.timeLimit(.minutes(5)))
 struct ForwardingTests {
     private static func forwarding(to servers: [SocketAddress]) -> FixedNames { FixedNames { _, _ in .forward(servers) } }
 

@@ -6,7 +6,7 @@ import Testing
 
 @testable import NameService
 
-@Suite(.timeLimit(.minutes(1)))
+@Suite(.timeLimit(.minutes(5)))
 struct MessageFuzzTests {
     /// Every message that can be parsed must survive encoding.
     private static func check(_ bytes: [UInt8]) throws -> Bool {

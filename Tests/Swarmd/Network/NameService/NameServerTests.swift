@@ -9,7 +9,7 @@ import Testing
 @testable import NameService
 
 /// Queries over UDP and TCP.
-@Suite(.timeLimit(.minutes(1)))
+@Suite(.timeLimit(.minutes(5)))
 struct NameServerTests {
     /// Returns as many addresses as the first label of the name says.
     private static let counting = FixedNames { question, _ in

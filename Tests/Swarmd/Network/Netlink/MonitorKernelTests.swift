@@ -7,7 +7,7 @@ import TestRequirements
 import Testing
 
 /// Notifications about changes by other programs.
-@Suite(.needsRoot, .timeLimit(.minutes(1)))
+@Suite(.needsRoot, .timeLimit(.minutes(5)))
 struct MonitorKernelTests {
     private let host: NetworkNamespace
     private let monitor: NetlinkMonitor

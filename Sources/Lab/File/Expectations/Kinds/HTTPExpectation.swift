@@ -21,7 +21,7 @@ extension HTTPExpectation: ProbeCondition {
         guard let http = expect.mapping(key, "\"http\" of \(expect.what)", keys: Self.keys), http.require("url"),
             let url = http.string("url"), let node = http["url"]
         else { return nil }
-        reader.step.checkReferences(url, node)
+        reader.checkReferences(url, node)
         if !["http://", "https://", "${"].contains(where: { url.hasPrefix($0) }) {
             reader.findings.error(node, "\"url\" of \(http.what) must be an http or https address, not \"\(url)\"")
         }

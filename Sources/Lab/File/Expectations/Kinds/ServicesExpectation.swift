@@ -25,7 +25,7 @@ extension ServicesExpectation: Condition {
             node.mapping == nil
             ? reader.texts(expect, key).map { ServiceGoal($0) }
             : findings.pairs(node, what).map { name, count in
-                reader.step.checkReferences(name, count)
+                reader.checkReferences(name, count)
                 return ServiceGoal(name, replicas: findings.integer(count, "\"\(name)\" in \(what)", in: 0...65535))
             }
         if goals.isEmpty { findings.error(node, "\(what) names no service") }

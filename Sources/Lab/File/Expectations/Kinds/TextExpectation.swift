@@ -27,7 +27,7 @@ extension TextExpectation: Condition {
                 reader.findings.error(node, "\(what) has no value; write \"\" for an empty output")
                 return nil
             }
-            reader.step.checkReferences(scalar.string, node)
+            reader.checkReferences(scalar.string, node)
             self.init(selection: selection, text: scalar.string)
             return
         }

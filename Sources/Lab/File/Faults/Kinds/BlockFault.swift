@@ -3,7 +3,7 @@ struct BlockFault: DroppingFault {
     enum Transport: String, Codable { case tcp, udp }
 
     static let help = (
-        usage: "<machine> ... --port <port> [--from|--to <machines>]", summary: "loses the packets to a port between machines"
+        usage: "<machine> ... --port <port> [--from|--to <machines>]", summary: "drops the packets to a port between machines"
     )
     static let settings: [Fault.Setting] = [.from, .to, .port]
     static let script = PackageResources.block_sh

@@ -1,6 +1,6 @@
 /// Loses all packets between machines. The kernel ends this fault.
 struct CutFault: DroppingFault {
-    static let help = (usage: "<machine> ... [--from|--to <machines>]", summary: "loses all packets between machines")
+    static let help = (usage: "<machine> ... [--from|--to <machines>]", summary: "drops all packets between machines")
     static let settings: [Fault.Setting] = [.from, .to]
     static let script = PackageResources.cut_sh
     static let parts = [MachinePart.plan("cut") { rules($0) }]

@@ -1,7 +1,7 @@
 /// Loses large packets between machines without a message, as a tunnel with a smaller MTU does behind a strict firewall.
 struct MTUFault: DroppingFault {
     static let help = (
-        usage: "<machine> ... --size <bytes> [--from|--to <machines>]", summary: "loses larger packets between machines"
+        usage: "<machine> ... --size <bytes> [--from|--to <machines>]", summary: "drops large packets between machines"
     )
     static let settings: [Fault.Setting] = [.from, .to, .size]
     static let script = PackageResources.mtu_sh

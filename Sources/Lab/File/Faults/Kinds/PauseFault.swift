@@ -1,6 +1,6 @@
 /// Stops a process, which continues at the end.
 struct PauseFault: LastingFault {
-    static let help = (usage: "<machine> ... --process <name>", summary: "stops a process, which then continues where it was")
+    static let help = (usage: "<machine> ... --process <name>", summary: "freezes a process until the fault ends")
     static let settings: [Fault.Setting] = [.process]
     static let script = PackageResources.pause_sh
     static let parts = [

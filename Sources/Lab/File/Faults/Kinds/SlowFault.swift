@@ -5,7 +5,7 @@ struct SlowFault: ConnectionFault {
     static let help = (
         usage: "<machine> ... [--delay <time>] [--jitter <time>] [--loss <percent>]\n"
             + "             [--rate <rate>] [--from|--to <machines>] [--disk <bytes>]",
-        summary: "delays or loses packets between machines, or slows down their disks"
+        summary: "delays or drops packets between machines, or slows down their disks"
     )
     static let settings: [Fault.Setting] = [.from, .to, .delay, .jitter, .loss, .rate, .disk]
     static let script = PackageResources.slow_sh
@@ -91,9 +91,9 @@ struct SlowFault: ConnectionFault {
 extension Fault.Setting {
     static let delay = Self("delay", "time", "Delays each packet, in both directions: 100ms.")
     static let jitter = Self("jitter", "time", "Varies the delay by up to this time: 20ms.")
-    static let loss = Self("loss", "percent", "Loses some of the packets: 5%.")
-    static let rate = Self("rate", "rate", "Limits what a machine sends: 500kbit, 10mbit.")
-    static let disk = Self("disk", "bytes", "Limits what the disk reads and writes in a second: 500k, 10M.")
+    static let loss = Self("loss", "percent", "Drops this share of the packets: 5%.")
+    static let rate = Self("rate", "rate", "Limits the outgoing bandwidth: 500kbit, 10mbit.")
+    static let disk = Self("disk", "bytes", "Limits the disk's throughput, in bytes per second: 500k, 10M.")
 }
 
 /// The quality of a connection in one direction.

@@ -3,6 +3,7 @@ import Glibc
 import Logging
 import NFTables
 import SwarmModel
+import SwarmSupport
 
 /// Writes the nftables rules for overlay networks: virtual addresses, published ports, isolation.
 ///
@@ -25,7 +26,7 @@ actor BalancingLayer: NetworkLayer {
     private var returnRulesError: String?
     private var destinations = StaleFlows.Destinations()
     private var engineRulesError: String?
-    private var engineRulesUpdate: Task<Void, Never>?
+    private var engineRulesUpdates = Turns()
     /// True until the engine's chains have been checked once.
     private var engineRulesAreUnknown = true
 
@@ -120,12 +121,7 @@ actor BalancingLayer: NetworkLayer {
     /// Lets overlay traffic pass the engine's chains. An engine without `iptables` has no chains and drops nothing.
     private func updateEngineRules() async {
         // Two updates at once would both add what is missing.
-        let update = Task { [engineRulesUpdate] in
-            await engineRulesUpdate?.value
-            await repairEngineRules()
-        }
-        engineRulesUpdate = update
-        await update.value
+        _ = await engineRulesUpdates.add { await self.repairEngineRules() }.result
     }
 
     private func repairEngineRules() async {

@@ -38,7 +38,7 @@ struct EncryptionPlan: Sendable, Equatable {
         self.publicKey = publicKey
         let underlay = nodes[node].flatMap { IPAddress($0.underlay) }
         // Linux disables IPv6 on devices with a smaller MTU.
-        mtu = max(underlayMTU - Self.overhead(underlay: underlay), 1280)
+        mtu = max(underlayMTU - Network.wireGuardOverhead(overIPv6: underlay?.isIPv4 == false), 1280)
         // A key identifies one peer.
         var keys = [publicKey]
         peers = []
@@ -67,10 +67,6 @@ struct EncryptionPlan: Sendable, Equatable {
         settings.peers += peers.filter { found[$0.publicKey] != $0 }
         return settings == WireGuardSettings() ? nil : settings
     }
-
-    /// Bytes that WireGuard adds to a packet: header 16, tag 16, UDP 8, IPv4 20 or IPv6 40. It pads packets to a multiple of 16
-    /// bytes, but never beyond the device's MTU.
-    static func overhead(underlay: IPAddress?) -> Int { underlay?.isIPv4 == false ? 80 : 60 }
 
     /// The first 48 bits of all inner addresses: unique local addresses (RFC 4193), which never appear outside.
     static let prefix: [UInt8] = [0xFD, 0x73, 0x77, 0x61, 0x72, 0x6D]

@@ -2,6 +2,7 @@ import Logging
 import NFTables
 import Netlink
 import SwarmModel
+import SwarmSupport
 
 /// Keeps the fast path's rules in step with the networks and their containers. If the kernel rejects them, frames still pass the
 /// bridge.
@@ -19,7 +20,7 @@ actor FastPathLayer: NetworkLayer {
     private var applied: FastPathRules?
     /// The rules that the kernel rejected last, and how often.
     private var refused: (rules: FastPathRules, count: Int)?
-    private var last: Task<Void, Never>?
+    private var writes = Turns()
     private let wakes: AsyncStream<Void>
     private let wake: AsyncStream<Void>.Continuation
 
@@ -62,14 +63,7 @@ actor FastPathLayer: NetworkLayer {
     }
 
     /// Writes the current rules, after any write in progress.
-    func writeRules() async {
-        let task = Task { [last] in
-            await last?.value
-            await write()
-        }
-        last = task
-        await task.value
-    }
+    func writeRules() async { _ = await writes.add { await self.write() }.result }
 
     private func write() async {
         let plan = plan

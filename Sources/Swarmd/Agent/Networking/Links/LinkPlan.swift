@@ -78,8 +78,6 @@ extension LinkPlan {
     /// The name prefix of all tunnels.
     public static let tunnelPrefix = "swv-"
 
-    public static func bridge(of network: String) -> String { Network.bridge(of: network) }
-
     public static func tunnel(of network: String) -> String { tunnelPrefix + network.prefix(10) }
 
     /// Returns true if swarmd manages a link of this name.

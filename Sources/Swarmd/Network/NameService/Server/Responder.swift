@@ -3,11 +3,6 @@ import NIOCore
 import SwarmModel
 import Synchronization
 
-enum Transport: Sendable {
-    case datagram
-    case stream
-}
-
 /// Creates the responses to DNS queries.
 final class Responder: Sendable {
     private let source: Mutex<any NameSource>

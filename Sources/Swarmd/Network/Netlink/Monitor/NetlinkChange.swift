@@ -17,10 +17,4 @@ public struct RulesetChange: Sendable, Equatable {
     public var program: String?
     /// Its process ID.
     public var process: UInt32?
-
-    public init(tables: Set<String>, program: String? = nil, process: UInt32? = nil) {
-        self.tables = tables
-        self.program = program
-        self.process = process
-    }
 }

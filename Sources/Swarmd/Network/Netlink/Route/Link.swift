@@ -88,14 +88,6 @@ public struct BridgePort: Sendable, Equatable {
     public var floodsMulticast: Bool
     public var floodsBroadcast: Bool
 
-    public init(suppressesNeighbours: Bool, learns: Bool, floodsUnknown: Bool, floodsMulticast: Bool, floodsBroadcast: Bool) {
-        self.suppressesNeighbours = suppressesNeighbours
-        self.learns = learns
-        self.floodsUnknown = floodsUnknown
-        self.floodsMulticast = floodsMulticast
-        self.floodsBroadcast = floodsBroadcast
-    }
-
     /// The kernel's defaults.
     public static let usual = BridgePort(
         suppressesNeighbours: false, learns: true, floodsUnknown: true, floodsMulticast: true, floodsBroadcast: true)

@@ -1,0 +1,140 @@
+import ArgumentParser
+import Foundation
+import LabCore
+import LabFile
+import LabHosts
+import MachineHost
+import MachineModel
+
+/// Options of every command: the machine store and the hypervisor.
+struct LabOptions: ParsableArguments {
+    @Option(
+        name: [.customShort("s"), .long],
+        help: "Directory of the machine store. ($MACHINE_STORAGE_PATH; default: ~/.docker/machine)")
+    var storagePath: String?
+
+    @Option(name: .customLong("libvirt-uri"), help: "URI of the libvirt daemon. ($LIBVIRT_DEFAULT_URI)")
+    var libvirtURI: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Use separate machines in a network of their own, so that a lab can be up several times. ($LAB_INSTANCE)",
+            valueName: "name"))
+    var instance: String?
+
+    /// Read by ``HostChoice``.
+    @Option(
+        help: ArgumentHelp(
+            "Run the command on this remote host, over SSH. ($LAB_HOST; default: where the lab is, see lab host)",
+            valueName: "host"))
+    var host: String?
+
+    func validate() throws {
+        guard let instance = chosenInstance, !Names.isLab(instance) else { return }
+        throw ValidationError("--instance: \"\(instance)\" is invalid; use lower-case letters, digits and hyphens")
+    }
+
+    var chosenInstance: String? {
+        instance ?? ProcessInfo.processInfo.environment["LAB_INSTANCE"].flatMap { $0.isEmpty ? nil : $0 }
+    }
+
+    var ownStore: MachineStore {
+        let set = storagePath ?? ProcessInfo.processInfo.environment["MACHINE_STORAGE_PATH"] ?? ""
+        return MachineStore(
+            root: set.isEmpty
+                ? FileManager.default.homeDirectoryForCurrentUser.appending(path: ".docker/machine") : URL(filePath: set))
+    }
+
+    var machineStore: MachineStore { chosenInstance.map(ownStore.instance) ?? ownStore }
+
+    var store: LabStore { store(of: chosenInstance) }
+
+    func store(of instance: String?) -> LabStore { LabStore(root: (instance.map(ownStore.instance) ?? ownStore).root) }
+
+    /// The hosts of labs that were created from this computer.
+    var places: LabPlaces { LabPlaces(root: ownStore.root) }
+
+    /// The folder for keys of machines on another computer.
+    func hostFiles(_ host: RemoteHost) -> URL { ownStore.root.appending(path: "hosts").appending(path: host.description) }
+
+    /// The stores that `lab ls` shows: the chosen instance, or the user's own store and all its instances.
+    var visibleStores: [MachineStore] {
+        chosenInstance == nil ? [ownStore] + ownStore.instanceNames().map(ownStore.instance) : [machineStore]
+    }
+
+    func fleet() async throws -> any Fleet { try await fleet(of: machineStore) }
+
+    func fleet(of store: MachineStore) async throws -> any Fleet {
+        guard let make = CommandContext.current.makeFleet else { throw LabError("this program has no machine driver") }
+        let environment = ProcessInfo.processInfo.environment
+        return try await make(.init(storagePath: store.root, libvirtURI: libvirtURI ?? environment["LIBVIRT_DEFAULT_URI"]))
+    }
+
+    /// Removes the chosen instance's folder if no lab is up in it. Call this method after the lab's lock is released.
+    func removeUnusedInstance() {
+        // A store that the user has named by its path stays, wherever it is.
+        guard machineStore.root.path != ownStore.root.path else { return }
+        machineStore.removeIfUnused()
+    }
+
+    func find(_ lab: String?) throws -> LabLocator.Found {
+        let here = URL(filePath: FileManager.default.currentDirectoryPath, directoryHint: .isDirectory)
+        return try LabLocator(directory: here, store: store).find(lab)
+    }
+
+    func workspace(
+        _ lab: String?, orchestrator: Orchestrator? = nil, isLight: Bool = false, engine: EngineSource? = nil, seed: Int? = nil,
+        events: @escaping LabEvents = { _ in }
+    ) async throws -> Workspace {
+        let found = try find(lab)
+        for warning in found.warnings {
+            Terminal.write(warning.text(file: found.file.shownPath) + "\n", to: .errors)
+        }
+        if let seed, let other = try store.load(found.topology.name)?.seed, other != seed {
+            throw LabError(
+                "lab \"\(found.topology.name)\" is up with seed \(other); take it down first (\(store.command("down", found.topology.name)))"
+            )
+        }
+        return try Workspace(
+            found, fleet: await fleet(), store: store, orchestrator: orchestrator, isLight: isLight, engine: engine, seed: seed,
+            events: events)
+    }
+
+    /// Splits `[LAB] REST…`: the first name is the lab if there are more than `least` names.
+    static func split(_ names: [String], least: Int) -> (lab: String?, rest: [String]) {
+        names.count > least ? (names[0], Array(names.dropFirst())) : (nil, names)
+    }
+}
+
+/// The machine store, for commands that use no machines.
+struct StoreOptions: ParsableArguments {
+    @Option(
+        name: [.customShort("s"), .long],
+        help: "Directory of the machine store. ($MACHINE_STORAGE_PATH; default: ~/.docker/machine)")
+    var storagePath: String?
+
+    /// The same store for other functions.
+    var lab: LabOptions {
+        var options = LabOptions()
+        (options.storagePath, options.libvirtURI, options.instance, options.host) = (storagePath, nil, nil, nil)
+        return options
+    }
+}
+
+extension Workspace {
+    /// - Throws: ``LabError`` if any of `machines` is suspended.
+    func checkAwake(_ machines: [FleetMachine]) throws {
+        guard machines.contains(where: \.isSuspended) else { return }
+        throw LabError("lab \"\(name)\" is suspended; resume it first (\(command("resume")))")
+    }
+}
+
+extension Orchestrator: ExpressibleByArgument {}
+
+extension URL {
+    /// The path relative to the current folder, if it lies inside.
+    var shownPath: String {
+        let here = FileManager.default.currentDirectoryPath + "/"
+        return path.hasPrefix(here) ? String(path.dropFirst(here.count)) : path
+    }
+}

@@ -1,0 +1,71 @@
+import ArgumentParser
+import Foundation
+import LabCore
+import MachineCore
+import MachineModel
+
+/// Options of `up` and `run` for bringing a lab up.
+struct UpOptions: ParsableArguments {
+    @Option(
+        help:
+            "Orchestrator of the swarm: \(Orchestrator.allCases.map(\.rawValue).joined(separator: " or ")). (default: as in the lab file)"
+    )
+    var orchestrator: Orchestrator?
+
+    @Flag(
+        help: """
+            Create light machines (containers) instead of virtual machines, which is much faster without KVM. They share the host's kernel, and their checkpoints save disks, not RAM. ($MACHINE_LIGHT)
+            """)
+    var light = false
+
+    @Option(
+        help: ArgumentHelp(
+            "Version of Docker on all machines: 20.10, 26, 28, or the path of an archive. lab run also accepts a list such as 26,28, and runs once for each version.",
+            valueName: "version"))
+    var engineVersion: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Seed that chooses one puzzle of the lab, and one value of each constant that has several. (default: lab learn chooses at random, lab run takes "
+                + "all puzzles)", valueName: "number"))
+    var seed: Int?
+
+    @Option(help: "Number of machines to create in parallel.")
+    var parallel = 4
+
+    @Flag(help: "Keep the new machines after a failure.")
+    var keepOnFailure = false
+
+    @Option(help: ArgumentHelp("Time limit for all nodes to become ready. (default: 10m)", valueName: "time"))
+    var swarmTimeout: TimeArgument?
+
+    func validate() throws {
+        guard (1...64).contains(parallel) else { throw ValidationError("--parallel must be between 1 and 64, not \(parallel)") }
+        _ = try engines()
+    }
+
+    /// The values of `--engine-version`.
+    func engines() throws -> [EngineSource] {
+        let here = URL(filePath: FileManager.default.currentDirectoryPath)
+        do {
+            return try engineVersion?.split(separator: ",", omittingEmptySubsequences: false)
+                .map { try EngineSource(String($0)).resolved(in: here) } ?? []
+        } catch { throw ValidationError("--engine-version: \(error)") }
+    }
+
+    /// The archive of `--engine-version`, which another computer needs, too.
+    var files: [String?] { [engineVersion.flatMap { try? EngineSource($0).path }] }
+
+    /// The only value of `--engine-version`.
+    func engine() throws -> EngineSource? {
+        guard try engines().count <= 1 else { throw ValidationError("--engine-version: only lab run takes several versions") }
+        return try engines().first
+    }
+
+    /// Also reads `docker-machine`'s variable, so that one setting applies to both programs.
+    var isLight: Bool { light || LightMachines.areWanted(in: ProcessInfo.processInfo.environment) == true }
+
+    var lab: LabUp.Options {
+        .init(parallel: parallel, keepsOnFailure: keepOnFailure, timeout: swarmTimeout?.duration ?? .seconds(600))
+    }
+}

@@ -1,0 +1,107 @@
+import LabFile
+import MachineHost
+import MachineModel
+
+/// Returns the machines of a lesson to the start of a step.
+package struct LessonUndo {
+    let lab: Workspace
+
+    package init(lab: Workspace) { self.lab = lab }
+
+    /// Returns to the nearest earlier checkpoint and repeats the steps since then. Without one, creates all machines again and repeats all
+    /// steps. This works whatever the learner has done to the machines.
+    ///
+    /// - Returns: the position before the step, and the shell session of host steps at that time.
+    func back(toStep number: Int) async throws -> (Checkpoint.Progress, HostSession) {
+        let checkpoints = LabCheckpoints(lab, timeout: .seconds(60))
+        let usable = try checkpoints.all().compactMap { checkpoint in
+            checkpoint.progress.map { (checkpoint.name, $0.adapted(to: lab.topology.steps)) }
+        }
+        .filter { $0.1.step < number }.sorted { $0.1.step > $1.1.step }
+        for (name, progress) in usable {
+            do {
+                _ = try await checkpoints.rewind(to: name)
+                if try await isIntact(progress) { return try await repeatSteps(after: progress, until: number) }
+                lab.events(.note("Checkpoint \"\(name)\" was saved after the machines had changed"))
+            } catch {
+                try Task.checkCancellation()
+                lab.events(.note("\(error)"))
+            }
+        }
+        try await createAgain()
+        return try await repeatSteps(after: .init(step: 0, name: ""), until: number)
+    }
+
+    /// Returns false if the learner had already broken something when the checkpoint was saved.
+    private func isIntact(_ position: Checkpoint.Progress) async throws -> Bool {
+        let done = lab.topology.steps.prefix(position.step)
+        let hasFaults = done.contains { if case .fault = $0.action { true } else { false } }
+        let isRunning = try await lab.machines().allSatisfy { $0.state == .running }
+        guard hasFaults || isRunning else { return false }
+        guard let exercise = done.last?.exercise, !exercise.checks.isEmpty else { return true }
+        let runner = StepRunner(lab: lab, session: try HostSession(of: lab, content: position.session), deadline: nil)
+        var values = lab.values(at: position)
+        let deadline = SuspendingClock.now + .seconds(10)
+        while try await runner.firstUnmet(exercise.checks, number: position.step, values: &values) != nil {
+            guard SuspendingClock.now < deadline else { return false }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+        return true
+    }
+
+    /// Keeps the first checkpoint of a lesson and the two newest, because each takes room on the disk.
+    func removeOldCheckpoints() async throws {
+        let checkpoints = LabCheckpoints(lab)
+        let own = try checkpoints.all().filter { Names.isStepCheckpoint($0.name) }
+            .sorted { ($0.progress?.step ?? 0) < ($1.progress?.step ?? 0) }
+        for checkpoint in own.dropFirst().dropLast(2) { try await checkpoints.remove(checkpoint.name) }
+    }
+
+    /// Replaces all machines by new ones with the same addresses, which commands on the learner's screen contain.
+    package func createAgain() async throws {
+        let lab = lab
+        // They belong to the old machines.
+        let checkpoints = LabCheckpoints(lab)
+        for checkpoint in try checkpoints.all() { try? await checkpoints.remove(checkpoint.name) }
+        let old = try await lab.machines()
+        try await forEachConcurrently(old.map(\.name), limit: 4) { name in
+            lab.events(.machine(name, "removing"))
+            try await lab.fleet.remove(name)
+        }
+        do { _ = try await LabUp(Self.lab(lab, atAddressesOf: old)).run() } catch {
+            try Task.checkCancellation()
+            // Another lab may have taken the subnet meanwhile.
+            _ = try await LabUp(lab).run()
+        }
+    }
+
+    private static func lab(_ lab: Workspace, atAddressesOf machines: [FleetMachine]) -> Workspace {
+        var lab = lab
+        lab.formerAddresses = machines.reduce(into: [:]) { $0[$1.name] = $1.reservedAddress }
+        lab.topology.network = lab.topology.network ?? machines.lazy.compactMap(\.subnet).first.flatMap { try? IPv4Subnet($0) }
+        return lab
+    }
+
+    package func repeatSteps(
+        after position: Checkpoint.Progress, until number: Int
+    ) async throws -> (Checkpoint.Progress, HostSession) {
+        let session = try HostSession(of: lab, content: position.session)
+        let runner = StepRunner(lab: lab, session: session, deadline: nil)
+        var position = position
+        var values = lab.values(at: position)
+        while position.step + 1 < number {
+            let step = lab.topology.steps[position.step]
+            let current = position.step + 1
+            lab.events(.stepStarted(number: current, of: lab.topology.steps.count, name: step.name))
+            if !step.isProof {
+                let result = try await runner.complete(step, number: current, values: &values)
+                // An exercise without checks only shows something, which may look different now.
+                guard result.verdict == .passed || step.exercise?.checks.isEmpty == true else {
+                    throw LabError("cannot repeat step \(current), \"\(step.name)\": \(result.complaint)")
+                }
+            }
+            position = runner.progress(after: current, step, values)
+        }
+        return (position, session)
+    }
+}

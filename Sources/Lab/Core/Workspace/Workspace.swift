@@ -1,0 +1,98 @@
+import Foundation
+import LabFile
+import MachineModel
+
+/// A lab together with its machines and its saved state.
+public struct Workspace: Sendable {
+    public internal(set) var topology: Topology
+    public let file: URL
+    public let source: String
+    public let fleet: any Fleet
+    public let store: LabStore
+    public var events: LabEvents
+    /// True if this command creates the lab, and removes it at its end.
+    public var isTemporary = false
+    /// The addresses that new machines get if the lab file names none.
+    var formerAddresses: [String: String] = [:]
+    public var workstation: (any Workstation)?
+
+    public init(
+        topology: Topology, file: URL, source: String, fleet: any Fleet, store: LabStore, events: @escaping LabEvents = { _ in }
+    ) {
+        self.topology = topology
+        self.file = file
+        self.source = source
+        self.fleet = fleet
+        self.store = store
+        self.events = events
+    }
+
+    /// Opens a lab as it was created, or as its file describes it.
+    ///
+    /// - Parameters:
+    ///   - orchestrator: replaces that of the lab.
+    ///   - isLight: true if the user asks for light machines.
+    ///   - engine: replaces the versions of the lab's engines.
+    ///   - seed: chooses a puzzle, unless the lab is up with one.
+    public init(
+        _ found: LabLocator.Found, fleet: any Fleet, store: LabStore, orchestrator: Orchestrator? = nil, isLight: Bool = false,
+        engine: EngineSource? = nil, seed: Int? = nil, events: @escaping LabEvents = { _ in }
+    ) throws {
+        var topology = try (store.load(found.topology.name)?.seed ?? seed).map(found.topology.drawn) ?? found.topology
+        topology.orchestrator = orchestrator ?? LabState.orchestrator(of: topology, store: store)
+        // Another instance probably uses the subnet of the lab file.
+        if store.instance != nil { topology.network = nil }
+        topology.isLight = try isLight || store.load(topology.name)?.isLight ?? false
+        topology.engine = try engine ?? store.load(topology.name)?.engineVersion.map(EngineSource.init)
+        self.init(topology: topology, file: found.file, source: found.source, fleet: fleet, store: store, events: events)
+    }
+
+    /// Locks the lab as soon as no other command uses it.
+    public func waitForLock() async throws -> LabLock {
+        try await LabLock.waiting(report: { events(.note($0.description)) }, for: { try store.lock(name) })
+    }
+
+    public var name: String { topology.name }
+
+    /// Returns a command for this lab, such as `lab up NAME`, for users to run.
+    public func command(_ verb: String) -> String { store.command(verb, name) }
+
+    /// The constants of the lab file, and the values captured until a position.
+    func values(at position: Checkpoint.Progress?) -> [String: String] {
+        topology.variables.merging(position?.captured ?? [:]) { $1 }
+    }
+
+    /// Variables for commands on the host. Machines that `docker-machine` creates there get the lab's settings.
+    public var hostEnvironment: [String: String] {
+        [
+            "MACHINE_ORCHESTRATOR": topology.orchestrator.rawValue, "MACHINE_LIGHT": topology.isLight ? "1" : "0",
+            "MACHINE_STAND_INS": topology.imageOrder == .standInsFirst ? "1" : "0",
+        ].merging(topology.engine.map { ["MACHINE_ENGINE_VERSION": $0.argument] } ?? [:]) { $1 }
+    }
+
+    /// The environment of a shell on the host in which `docker-machine` creates and finds the lab's machines.
+    public var shellEnvironment: [String: String] { fleet.hostEnvironment(with: hostEnvironment) }
+
+    /// The request that creates one of the lab's machines.
+    package func request(for machine: TopologyMachine) -> CreateRequest {
+        var request = topology.request(for: machine, in: file.deletingLastPathComponent())
+        request.address = request.address ?? formerAddresses[machine.name]
+        return request
+    }
+
+    /// The same lab, without reports of progress.
+    package var quiet: Workspace {
+        var quiet = self
+        quiet.events = { _ in }
+        return quiet
+    }
+
+    /// The existing machines of the lab, in file order.
+    public func machines() async throws -> [FleetMachine] {
+        let owned = Set(try store.load(name)?.machines ?? [])
+        let order = topology.machines.map(\.name)
+        return try await fleet.machines().filter { owned.contains($0.name) }.sorted {
+            (order.firstIndex(of: $0.name) ?? .max, $0.name) < (order.firstIndex(of: $1.name) ?? .max, $1.name)
+        }
+    }
+}

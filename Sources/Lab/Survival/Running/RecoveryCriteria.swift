@@ -1,0 +1,42 @@
+import LabFile
+
+/// Decides when a wait for the stack is over: because the stack is back, or because the swarm has given up.
+struct RecoveryCriteria {
+    enum Progress: Equatable {
+        case ended(StackState)
+        /// All is well, but not yet for the stable period.
+        case stabilizing
+        case recovering
+    }
+
+    let services: [ServiceOutline]
+    /// The seconds for which all has to be well. A request that gets no response fails within them.
+    let stablePeriod: Double
+    /// The time that the services took to start.
+    let startTime: Duration
+
+    /// - Parameter failing: the services whose probes have failed within the stable period.
+    func progress(of recovery: Recovery, failing: Set<String>, at now: Double) -> Progress {
+        if let complete = recovery.completeSince, failing.isEmpty {
+            return now - complete >= stablePeriod ? .ended(StackState(since: complete)) : .stabilizing
+        }
+        guard now > recovery.lastProgress + idleTimeout(for: recovery) else { return .recovering }
+        var state = StackState(requestsFail: !failing.isEmpty, since: recovery.lastProgress)
+        for service in services {
+            // A service that lacks tasks explains why others do not respond.
+            let isUnresponsive = recovery.lacking.isEmpty && failing.contains(service.name)
+            state.missing[service.name] =
+                isUnresponsive ? "runs, but does not answer" : recovery.lacking[service.fullName].map { "has \($0)" }
+        }
+        return .ended(state)
+    }
+
+    /// Returns the seconds for which nothing may happen before the swarm counts as having given up.
+    private func idleTimeout(for recovery: Recovery) -> Double {
+        if recovery.keepsRelease { return stablePeriod + 1 }
+        // Servers need time to start, and Docker's nodes to learn of each other's tasks.
+        if recovery.lacking.isEmpty { return (startTime * 2).seconds + 10 * stablePeriod }
+        let delays = services.filter { recovery.isLooping && recovery.lacking[$0.fullName] != nil }.map(\.restartDelay)
+        return 2 * stablePeriod + ((delays.max() ?? .zero) * 2).seconds
+    }
+}

@@ -1,0 +1,79 @@
+import Crypto
+import DockerAPI
+import Foundation
+import MachineHost
+import MachineModel
+
+/// Builds custom layers: customizes a temporary machine, takes its identity away, and keeps its changes.
+///
+/// That machine has the name, the address and the staging folder of the one that needs the layer. So it disappears after a failure or a
+/// crash, as that one would.
+struct LayerBuilder: Sendable {
+    let machines: Machines
+    let request: CreateRequest
+    let log: Log
+
+    private var host: LibvirtHost { request.isContainer ? machines.containerHost : machines.host }
+
+    /// Returns the layer that the request needs; nil if the guest image is enough. Concurrent processes build it only once.
+    func ensure() async throws -> CustomLayer? {
+        guard !request.customization.isEmpty else { return nil }
+        let content = try request.customization.digest()
+        let image = try ImageCache(store: machines.store).guestImage(digest: request.image).digest
+        var engine: URL?
+        if let source = request.customization.engine {
+            engine = try await EngineCache(store: machines.store).archive(for: source, log: log)
+        }
+        // Options of the engine decide how it stores the images that a script pulls.
+        let parts =
+            [image, "\(request.isContainer)", content, engine?.lastPathComponent ?? "", request.engine.storageDriver]
+            + request.engine.arbitraryFlags
+        let digest = SHA256.hash(data: Data(parts.joined(separator: "\0").utf8)).prefix(6).hexadecimal
+        if let found = try await find(digest) { return found }
+        let lock = try await FileLock.acquire(machines.store.templateLock(digest))
+        defer { withExtendedLifetime(lock) {} }
+        if let found = try await find(digest) { return found }
+        return try await build(digest, image: image, engine: engine)
+    }
+
+    private func find(_ digest: String) async throws -> CustomLayer? {
+        // Creating the machine explains a libvirt that does not answer.
+        try? await host.perform { try DiskPool.find($0)?.customLayer(digest) }
+    }
+
+    private func build(_ digest: String, image: String, engine: URL?) async throws -> CustomLayer {
+        log("Preparing layer \(digest) for machines with this software, once...")
+        let machine = try await machines.createDomain(temporaryRequest(hasOtherEngine: engine != nil), upon: nil) { _ in }
+        guard let driver = machine.driver as? any DomainDriver else { preconditionFailure("the machine is a domain") }
+        let customizer = Customizer(machine: machine, log: log)
+        if let engine, let source = request.customization.engine {
+            log("Installing Docker \(source)...")
+            try await customizer.installEngine(engine, isNew: true)
+            var configuration = machine.configuration
+            configuration.options.engine = request.engine
+            let configured = machines.machine(configuration, driver: driver, folder: machine.folder)
+            try await configured.provision(with: Provisioner(machine: configured, log: { _ in }, removesOnFailure: true))
+        }
+        try await customizer.provision(request.customization)
+        log("Saving the layer...")
+        let settings = try await customizer.seal()
+        try await driver.waitUntilOff(driver.requireDomain())
+        var layer = CustomLayer(digest: digest, image: image, isLight: request.isContainer, daemonFile: settings, created: Date())
+        layer.size = try await driver.saveChanges(as: layer, work: machine.folder)
+        try await host.perform { [layer] in try DiskPool.ensure($0).complete(layer, work: machine.folder) }
+        try await driver.remove { _ in }
+        for name in try FileManager.default.contentsOfDirectory(atPath: machine.folder.path) where name != "lock" {
+            try FileManager.default.removeItem(at: machine.folder.appending(path: name))
+        }
+        return layer
+    }
+
+    /// - Parameter hasOtherEngine: true leaves out the engine's options, which that of the guest image may not know.
+    private func temporaryRequest(hasOtherEngine: Bool) -> CreateRequest {
+        var bare = request
+        (bare.customization, bare.disksMB, bare.cards, bare.folders) = (Customization(), [], [], [])
+        (bare.startsCold, bare.diskMB) = (true, CreateRequest(name: "").diskMB)
+        if hasOtherEngine { bare.engine = EngineOptions() }
+        return bare
+    }
+}

@@ -1,0 +1,98 @@
+import Foundation
+
+/// The options of a new machine.
+public struct CreateRequest: Sendable {
+    public var name: String
+    /// The `--driver` name as the user gave it.
+    public var driverName = DriverKind.defaultName
+    /// Creates a container instead of a virtual machine.
+    public var isLight = false
+    public var memoryMiB = 1024
+    public var cpus = 1
+    /// Megabytes of 2²⁰ bytes, as in docker-machine.
+    public var diskMB = 20_000
+    /// The sizes of further disks.
+    public var disksMB: [Int] = []
+    public var cards: [NetworkCard] = []
+    /// Folders of this computer that the machine can read and write.
+    public var folders: [PathPair] = []
+    public var customization = Customization()
+    /// An existing libvirt network; nil selects the lab network, which is created on first use.
+    public var network: String?
+    /// The lab network's subnet, including the host's address.
+    public var cidr: IPv4Subnet?
+    /// The machine's address; nil reserves the lowest free one.
+    public var address: String?
+    /// Addresses that machines which do not exist yet will ask for.
+    public var avoidedAddresses: Set<String> = []
+    /// Digest of a guest image, or its beginning; nil selects the current image.
+    public var image: String?
+    /// Boots the machine instead of forking it from a template.
+    public var startsCold = false
+    public var orchestrator = Orchestrator.engine
+    public var imageOrder = ImageOrder.publicFirst
+    /// False creates the machine although a firewall blocks it.
+    package var checksNetwork = true
+    public var sshUser = "docker"
+    public var engine = EngineOptions()
+    public var swarm = SwarmOptions()
+    /// Additional names for the engine's certificate.
+    public var serverNames: [String] = []
+    /// Leaves a failed machine in place for inspection.
+    public var keepsOnFailure = false
+    /// Timeout of each wait.
+    public var timeout = CreateRequest.defaultTimeout
+    /// An emulated machine on a busy host needs minutes to boot.
+    public static let defaultTimeout = Duration.seconds(900)
+
+    /// Driver `none`: the engine's URL.
+    public var url = ""
+    /// Driver `generic`: address of the existing host.
+    public var host = ""
+    public var sshPort = 22
+    /// Path of the private key; empty leaves the choice to ssh-agent.
+    public var sshKey = ""
+    public var enginePort = 2376
+
+    public init(name: String) { self.name = name }
+
+    /// True for a container, false for a virtual machine or another host.
+    public var isContainer: Bool { isLight || driverName == DriverKind.containerName }
+
+    public static let maxDisks = 8
+
+    /// True without further software, disks, networks and folders.
+    public var isPlain: Bool { disksMB.isEmpty && cards.isEmpty && folders.isEmpty && customization == Customization() }
+
+    /// The reason why a container cannot be this machine; nil if it can.
+    public var conflictWithContainers: String? {
+        if !disksMB.isEmpty { return "further disks need a virtual machine, because a light one has this computer's devices" }
+        return customization.isFileServer ? "a file server needs a virtual machine, because NFS is a part of the kernel" : nil
+    }
+
+    /// Makes the paths on this computer absolute.
+    public mutating func resolvePaths(in folder: URL) {
+        folders = folders.map { $0.resolved(in: folder) }
+        customization.files = customization.files.map { $0.resolved(in: folder) }
+        customization.engine = customization.engine?.resolved(in: folder)
+    }
+
+    /// Checks what can be known before anything is created. The paths must be absolute.
+    public func check() throws(MachineError) {
+        if isContainer, let conflict = conflictWithContainers { throw .failed("\(conflict): create it without --light") }
+        guard disksMB.count <= Self.maxDisks else { throw .failed("a machine can have at most \(Self.maxDisks) further disks") }
+        if let problem = NetworkCard.problem(with: cards, besides: cidr) ?? PathPair.problem(sharing: folders) {
+            throw .failed(problem)
+        }
+        if let missing = (customization.files.map(\.host) + [customization.engine?.path].compactMap(\.self))
+            .first(where: { !FileManager.default.fileExists(atPath: $0) })
+        {
+            throw .failed("\(missing) does not exist")
+        }
+        guard isPlain || (try? DriverKind(name: driverName)) == .libvirt else {
+            throw .failed(
+                "the driver \(driverName) uses an existing host as it is: versions, provisioning, disks, networks and folders need libvirt"
+            )
+        }
+    }
+}

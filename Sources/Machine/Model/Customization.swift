@@ -1,0 +1,62 @@
+import Crypto
+import DockerAPI
+import Foundation
+
+/// The software that a new machine has beyond the guest image. Machines with the same one start from the same ``CustomLayer``.
+public struct Customization: Sendable, Equatable {
+    /// Nil for the engine of the guest image.
+    public var engine: EngineSource?
+    public var files: [PathPair] = []
+    /// Names of Debian's packages.
+    public var packages: [String] = []
+    /// Shell scripts, which run as root.
+    public var scripts: [String] = []
+    /// True if the machine exports `/srv/nfs`.
+    public var isFileServer = false
+
+    public init() {}
+
+    /// The most bytes in ``files``. They pass through this program's memory.
+    private static let maxFileBytes = 512 << 20
+
+    /// True if the guest image has everything.
+    package var isEmpty: Bool {
+        (engine?.origin ?? .image) == .image && files.isEmpty && packages.isEmpty && scripts.isEmpty && !isFileServer
+    }
+
+    /// Splits a list of packages at commas and spaces.
+    public static func packages(in text: String) throws(MachineError) -> [String] {
+        let names = text.split { $0 == "," || $0.isWhitespace }.map { $0.contains("=") ? String($0) : $0.lowercased() }
+        if let wrong = names.first(where: { $0.wholeMatch(of: #/[a-z0-9][A-Za-z0-9+.:~=/-]+/#) == nil }) {
+            throw .failed("\"\(wrong.printable)\" is not the name of a Debian package")
+        }
+        return names
+    }
+
+    /// Returns a digest of the content, apart from the engine.
+    ///
+    /// - Throws: `MachineError.failed` if a file is missing, or if the files are too large.
+    package func digest() throws -> String {
+        var (hash, bytes) = (SHA256(), 0)
+        hash.update(data: try JSONEncoder().encode([packages.sorted(), scripts, files.map(\.guest), ["\(isFileServer)"]]))
+        for pair in files {
+            guard FileManager.default.fileExists(atPath: pair.host) else {
+                throw MachineError.failed("\(pair.host) does not exist, so it cannot be copied to \(pair.guest)")
+            }
+            let inside = (try? FileManager.default.subpathsOfDirectory(atPath: pair.host)) ?? []
+            for name in [""] + inside.sorted().map({ "/\($0)" }) {
+                let (path, attributes) = (pair.host + name, try FileManager.default.attributesOfItem(atPath: pair.host + name))
+                let (size, isFile) = (attributes[.size] as? Int ?? 0, attributes[.type] as? FileAttributeType == .typeRegular)
+                bytes += size
+                guard bytes <= Self.maxFileBytes else {
+                    throw MachineError.failed(
+                        "the files to copy have more than \(Self.maxFileBytes >> 20) MiB: share \(pair.host) instead")
+                }
+                let link = (try? FileManager.default.destinationOfSymbolicLink(atPath: path)) ?? ""
+                hash.update(data: Data("\(name)\0\(attributes[.posixPermissions] ?? 0)\0\(isFile ? size : -1)\0\(link)\0".utf8))
+                if isFile { hash.update(data: try Data(contentsOf: URL(filePath: path), options: .mappedIfSafe)) }
+            }
+        }
+        return hash.finalize().hexadecimal
+    }
+}

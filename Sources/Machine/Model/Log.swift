@@ -1,0 +1,2 @@
+/// Receives one line of progress.
+public typealias Log = @Sendable (String) -> Void

@@ -1,0 +1,202 @@
+import Foundation
+import MachineModel
+import Processes
+import Synchronization
+
+/// A client of Docker Hub, or of the registry in its place. It uses curl, which knows this computer's proxies and authorities.
+struct HubClient: Sendable {
+    let settings: RegistrySettings
+
+    /// The descriptions follow the registry's name.
+    enum Failure: Error, Equatable, CustomStringConvertible {
+        /// The network or the registry is down. `isSilent` is true if only a timeout showed that.
+        case unreachable(String, isSilent: Bool)
+        /// The registry has no such image, or none that this client may read: Docker Hub does not say which.
+        case missing
+        case refused(String)
+
+        var description: String {
+            switch self {
+            case .unreachable(let reason, _): "cannot be reached (\(reason))"
+            case .missing: "has no such image"
+            case .refused(let reason): reason
+            }
+        }
+    }
+
+    enum Kind: String {
+        case manifest = "manifests"
+        case blob = "blobs"
+    }
+
+    /// Checks that the registry answers at all.
+    func ping(connectingWithin seconds: Int = Self.connectTimeout) async throws {
+        let response = try await Request(url: "\(settings.upstream)/v2/", connectTimeout: seconds).send()
+        guard [200, 401].contains(response.status) else {
+            throw Failure.unreachable("HTTP status \(response.status)", isSilent: false)
+        }
+    }
+
+    func checkLogin() async throws {
+        do { _ = try await send(Request(url: "\(settings.upstream)/v2/"), repository: "") } catch Failure.missing {
+            throw loginFailure
+        }
+    }
+
+    /// Returns the manifest to which a tag leads. Docker Hub does not count this question as a pull.
+    func digest(of repository: String, tag: String) async throws -> ContentDigest {
+        var request = Request(url: "\(settings.upstream)/v2/\(repository)/manifests/\(tag)")
+        request.options = [Self.acceptedManifests, ("head", nil), ("output", "/dev/null")]
+        guard
+            let digest = try await send(request, repository: repository).headers["docker-content-digest"].flatMap({
+                ContentDigest($0)
+            })
+        else { throw Failure.refused("does not name the digest of \(repository):\(tag)") }
+        return digest
+    }
+
+    /// Writes a manifest or a layer to a file, which grows as it arrives.
+    func download(_ kind: Kind, _ digest: ContentDigest, of repository: String, to file: URL) async throws {
+        // Other layers may fill the line meanwhile.
+        var request = Request(url: "\(settings.upstream)/v2/\(repository)/\(kind.rawValue)/\(digest)", connectTimeout: 30)
+        request.options = [("output", file.path), ("no-buffer", nil), ("speed-limit", "1"), ("speed-time", "60")]
+        if kind == .manifest { request.options += [Self.acceptedManifests, ("max-filesize", "\(ImageManifest.largest)")] }
+        request.isBrief = false
+        _ = try await send(request, repository: repository)
+    }
+
+    // MARK: - Authorization
+
+    private struct Scope: Hashable {
+        var settings: RegistrySettings
+        var repository: String
+    }
+
+    /// The last accepted values of the header `Authorization`.
+    private static let authorizations = Mutex<[Scope: String]>([:])
+
+    private var loginFailure: Failure {
+        .refused(
+            settings.login.map { "refuses the login of \($0.user): \"\(Program.name) registry login\" sets another one" }
+                ?? "wants a login: \"\(Program.name) registry login\" sets one")
+    }
+
+    private func send(_ request: Request, repository: String) async throws -> Response {
+        let scope = Scope(settings: settings, repository: repository)
+        var request = request
+        request.authorization = Self.authorizations.withLock { $0[scope] }
+        var response = try await request.send()
+        if response.status == 401 {
+            request.authorization = try await answer(response.headers["www-authenticate"] ?? "")
+            response = try await request.send()
+        }
+        try response.check()
+        Self.authorizations.withLock { known in
+            if known.count > 1000 { known = [:] }
+            known[scope] = request.authorization
+        }
+        return response
+    }
+
+    /// Answers a challenge such as `Bearer realm="https://auth.docker.io/token",service="…",scope="…"`.
+    private func answer(_ challenge: String) async throws -> String {
+        let basic = settings.login.map { "Basic " + Data("\($0.user):\($0.password)".utf8).base64EncodedString() }
+        guard challenge.lowercased().hasPrefix("bearer") else {
+            guard let basic else { throw loginFailure }
+            return basic
+        }
+        let parameters = challenge.matches(of: #/(\w+)="([^"]*)"/#).map { URLQueryItem(name: String($0.1), value: String($0.2)) }
+        guard var realm = parameters.first(where: { $0.name == "realm" })?.value.flatMap({ URLComponents(string: $0) }),
+            realm.scheme == "https" || settings.upstream.hasPrefix("http:")
+        else { throw Failure.refused("names no safe address for logins") }
+        realm.queryItems = (realm.queryItems ?? []) + parameters.filter { ["service", "scope"].contains($0.name) }
+        var request = Request(url: realm.string ?? "")
+        request.authorization = basic
+        let response = try await request.send()
+        do { try response.check() } catch Failure.missing where basic != nil { throw loginFailure }
+        struct Grant: Decodable {
+            var token: String?
+            var accessToken: String?
+        }
+        let decoder = JSONDecoder()
+        decoder.keyDecodingStrategy = .convertFromSnakeCase
+        let grant = try? decoder.decode(Grant.self, from: response.body)
+        guard let token = grant?.token ?? grant?.accessToken else { throw Failure.refused("sends no token") }
+        return "Bearer \(token)"
+    }
+
+    // MARK: - HTTP
+
+    /// Seconds for the name lookup, TCP and TLS.
+    private static let connectTimeout = 5
+
+    private static let acceptedManifests: (String, String?) = (
+        "header",
+        "Accept: application/vnd.oci.image.index.v1+json, application/vnd.docker.distribution.manifest.list.v2+json, "
+            + "application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.v2+json"
+    )
+
+    private struct Request {
+        var url: String
+        var connectTimeout = HubClient.connectTimeout
+        /// curl's options, without dashes.
+        var options: [(String, String?)] = [("max-filesize", "1000000")]
+        /// False for a transfer that may take any time.
+        var isBrief = true
+        var authorization: String?
+
+        /// Follows redirections. curl sends no authorization to other hosts.
+        func send() async throws -> Response {
+            var all = options + [("url", url), ("connect-timeout", "\(connectTimeout)"), ("proto", "=http,https")]
+            if isBrief { all.append(("max-time", "\(connectTimeout + 3)")) }
+            if let authorization { all.append(("header", "Authorization: \(authorization)")) }
+            if let host = URL(string: url)?.host(), host == "localhost" || host.hasPrefix("127.") {
+                all.append(("noproxy", host))
+            }
+            // Other users can see arguments, so the options are input.
+            let words = "--disable --silent --show-error --fail --location --dump-header /dev/stderr --config -"
+            var curl = Command("curl", words.split(separator: " ").map(String.init))
+            curl.input = Data(all.map { name, value in "\(name) \(value.map(Self.quote) ?? "")\n" }.joined().utf8)
+            return try Response(try await curl.run())
+        }
+
+        private static func quote(_ text: String) -> String {
+            "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").filter { !$0.isNewline } + "\""
+        }
+    }
+
+    private struct Response {
+        var status = 0
+        /// The names are in lower case.
+        var headers: [String: String] = [:]
+        var body: Data
+
+        init(_ curl: CommandResult) throws {
+            body = curl.standardOutput
+            let lines = curl.errorText.split(whereSeparator: \.isNewline)
+            let reason = String(lines.last { $0.hasPrefix("curl: (") }?.trimmingPrefix(#/curl: \(\d+\) /#) ?? "curl failed")
+            // See EXIT CODES in curl(1).
+            switch curl.status {
+            case 0, 22: break
+            case 23: throw Failure.refused("sent a file that cannot be stored (\(reason)): is the disk full?")
+            default: throw Failure.unreachable(reason, isSilent: curl.status == 28)
+            }
+            for line in lines {
+                if line.hasPrefix("HTTP/") {
+                    status = line.split(separator: " ").dropFirst().first.flatMap { Int($0) } ?? 0
+                } else if let colon = line.firstIndex(of: ":") {
+                    headers[line[..<colon].lowercased()] = line[colon...].dropFirst().trimmingCharacters(in: .whitespaces)
+                }
+            }
+        }
+
+        func check() throws {
+            switch status {
+            case 200: return
+            case 401, 403, 404: throw Failure.missing
+            case 429: throw Failure.refused("allows no more pulls for now: \"\(Program.name) registry login\" raises the limit")
+            default: throw Failure.unreachable("HTTP status \(status)", isSilent: false)
+            }
+        }
+    }
+}

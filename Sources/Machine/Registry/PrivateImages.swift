@@ -1,0 +1,40 @@
+import Foundation
+import MachineHost
+
+/// Images that only some machines of a store get, in `<store>/loaded/OWNER`. For these machines, they come before all others.
+public struct PrivateImages: Sendable {
+    private let folder: URL
+
+    /// - Parameter owner: a name that is safe as that of a file, such as a lab's.
+    public init(store: MachineStore, owner: String) { folder = Self.folder(in: store).appending(path: owner) }
+
+    /// Finds the images of the machine with an address.
+    init?(ofClient address: String, in store: MachineStore) {
+        let owners = (try? FileManager.default.contentsOfDirectory(atPath: Self.folder(in: store).path)) ?? []
+        let found = owners.map { PrivateImages(store: store, owner: $0) }.first { images in
+            images.machines.contains { (try? store.load($0).driver.ipAddress) == address }
+        }
+        guard let found else { return nil }
+        self = found
+    }
+
+    var storage: RegistryStorage { RegistryStorage(folder: folder) }
+
+    private var list: URL { folder.appending(path: "machines") }
+    private var machines: [String] {
+        ((try? String(contentsOf: list, encoding: .utf8)) ?? "").split(separator: "\n").map(String.init)
+    }
+
+    private static func folder(in store: MachineStore) -> URL { store.root.appending(path: "loaded") }
+
+    /// Names the machines that get the images. They need not exist yet.
+    public func grant(to machines: [String]) throws {
+        try MachineStore.makeFolder(folder)
+        try Data(machines.joined(separator: "\n").utf8).write(to: list, options: .atomic)
+    }
+
+    /// Does nothing if there are none.
+    public func remove() throws {
+        if FileManager.default.fileExists(atPath: folder.path) { try FileManager.default.removeItem(at: folder) }
+    }
+}

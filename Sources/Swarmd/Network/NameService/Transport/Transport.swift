@@ -1,0 +1,4 @@
+enum Transport: Sendable {
+    case datagram
+    case stream
+}

@@ -83,14 +83,12 @@ struct NodesFaultTests {
     func `a killed leader is replaced without losing writes`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 3)
         let writer = Writer(cluster, at: [cluster[2], cluster[3]])
-        async let written = writer.write(for: .seconds(8))
-        try await Task.sleep(for: .seconds(2))
-        try await cluster.powerOff([cluster[1]])
-        try await eventually("there is a new leader") {
-            try await ["node-2", "node-3"].contains(cluster.leader(at: cluster[2]))
+        let acknowledged = try await writer.write {
+            try await cluster.powerOff([cluster[1]])
+            try await eventually("there is a new leader") {
+                try await ["node-2", "node-3"].contains(cluster.leader(at: cluster[2]))
+            }
         }
-        let acknowledged = try await written
-        #expect(acknowledged.contains { $0.after > .seconds(4) }, "no write succeeded after the leader was killed")
         try await writer.expectAllKept(acknowledged)
         try await cluster.powerOn([cluster[1]])
         try await eventually("the old leader follows the new one") {
@@ -103,12 +101,13 @@ struct NodesFaultTests {
     func `the swarm recovers from a killed process`(_ orchestrator: Orchestrator, _ process: String) async throws {
         let cluster = try await Cluster(orchestrator, managers: 3)
         let writer = Writer(cluster, at: cluster.hosts)
-        async let written = writer.write(for: .seconds(6))
-        for host in cluster.hosts {
-            try await host.sh("pkill -KILL -x \(process)")
-            try await eventually("\(host.name) answers") { try await host.attempt("docker node ls").succeeded }
+        let acknowledged = try await writer.write {
+            for host in cluster.hosts {
+                try await host.sh("pkill -KILL -x \(process)")
+                try await eventually("\(host.name) answers") { try await host.attempt("docker node ls").succeeded }
+            }
         }
-        try await writer.expectAllKept(try await written)
+        try await writer.expectAllKept(acknowledged)
         try await eventually("all managers are reachable") {
             let nodes = try await cluster.nodes()
             return nodes.filter { $0.hasSuffix(" Reachable") || $0.hasSuffix(" Leader") }.count == 3
@@ -191,20 +190,20 @@ struct NodesFaultTests {
     func `after a partition only the larger half has a leader`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 3)
         let writer = Writer(cluster, at: cluster.hosts)
-        async let written = writer.write(for: .seconds(10))
-        try await Task.sleep(for: .seconds(1))
-        try await Environment.run(["partition", "node-1", "rest"])
-        try await eventually("the others have a leader") {
-            try await ["node-2", "node-3"].contains(cluster.leader(at: cluster[2]))
+        let acknowledged = try await writer.write {
+            try await Environment.run(["partition", "node-1", "rest"])
+            try await eventually("the others have a leader") {
+                try await ["node-2", "node-3"].contains(cluster.leader(at: cluster[2]))
+            }
+            #expect(try await !cluster[1].attempt("docker node update --label-add lost=1 node-1").succeeded)
+            try await Environment.run(["heal"])
+            try await eventually("all see the same leader") {
+                var leaders: Set<String?> = []
+                for host in cluster.hosts { leaders.insert(try await cluster.leader(at: host)) }
+                return leaders.count == 1 && leaders.first != .some(nil)
+            }
         }
-        #expect(try await !cluster[1].attempt("docker node update --label-add lost=1 node-1").succeeded)
-        try await Environment.run(["heal"])
-        try await eventually("all see the same leader") {
-            var leaders: Set<String?> = []
-            for host in cluster.hosts { leaders.insert(try await cluster.leader(at: host)) }
-            return leaders.count == 1 && leaders.first != .some(nil)
-        }
-        try await writer.expectAllKept(try await written)
+        try await writer.expectAllKept(acknowledged)
         #expect(try await cluster[2].sh("docker node inspect -f '{{.Spec.Labels.lost}}' node-1") == "<no value>")
     }
 
@@ -213,17 +212,14 @@ struct NodesFaultTests {
         // The store's log files have 64 MB each.
         let cluster = try await Cluster(orchestrator, managers: 1, disk: "600m")
         let node = cluster[1]
-        try await node.sh("docker node update --label-add a=1 node-1")
-        _ = try await node.attempt("dd if=/dev/zero of=/var/lib/swarmd/ballast bs=1M 2>/dev/null")
-        // The store preallocates log space. It keeps everything it still acknowledges, and may stop afterwards.
         let writer = Writer(cluster, at: [node])
-        let written = try await writer.write(for: .seconds(2))
-        try await node.sh("rm /var/lib/swarmd/ballast")
-        try await eventually("writes succeed again") {
-            try await node.attempt("docker node update --label-add a=2 node-1").succeeded
+        let acknowledged = try await writer.write {
+            _ = try await node.attempt("dd if=/dev/zero of=/var/lib/swarmd/ballast bs=1M 2>/dev/null")
+            // The store preallocates log space. It keeps everything it still acknowledges, and may stop afterwards.
+            try await Task.sleep(for: .seconds(2))
+            try await node.sh("rm /var/lib/swarmd/ballast")
         }
-        if !written.isEmpty { try await writer.expectAllKept(written) }
-        #expect(try await node.sh("docker node inspect -f '{{.Spec.Labels.a}}' node-1") == "2")
+        try await writer.expectAllKept(acknowledged)
     }
 
     @Test(arguments: Orchestrator.swarmdOnly)
@@ -257,9 +253,10 @@ struct NodesFaultTests {
 
 /// Writes labels to node-1 and records the acknowledged ones.
 private struct Writer: Sendable {
-    struct Write: Sendable {
-        var label: String
-        var after: Duration
+    private actor Flag {
+        var isSet = false
+
+        func set() { isSet = true }
     }
 
     let cluster: Cluster
@@ -270,29 +267,39 @@ private struct Writer: Sendable {
         self.hosts = hosts
     }
 
-    /// Writes through one host after the other, and skips failures.
-    func write(for duration: Duration) async throws -> [Write] {
-        let clock = ContinuousClock()
-        let start = clock.now
-        var acknowledged: [Write] = []
-        var number = 0
-        while clock.now - start < duration {
-            number += 1
-            let label = "w\(number)"
-            let host = hosts[number % hosts.count]
-            if try await host.attempt("timeout 3 docker node update --label-add \(label)= node-1 2>/dev/null").succeeded {
-                acknowledged.append(Write(label: label, after: clock.now - start))
-            }
+    /// Writes through one host after the other during a fault, and skips failures. A write has to succeed before it, and one after it.
+    ///
+    /// - Returns: the labels of the acknowledged writes.
+    func write(during fault: () async throws -> Void) async throws -> [String] {
+        try await eventually("a write succeeds before the fault") { try await write("before", at: hosts[0]) }
+        let isOver = Flag()
+        async let meanwhile = write(until: isOver)
+        try await fault()
+        await isOver.set()
+        let acknowledged = try await meanwhile
+        try await eventually("a write succeeds after the fault") { try await write("after", at: hosts[0]) }
+        return ["before"] + acknowledged + ["after"]
+    }
+
+    private func write(until isOver: Flag) async throws -> [String] {
+        var acknowledged: [String] = []
+        for number in 0... {
+            guard await !isOver.isSet else { break }
+            if try await write("w\(number)", at: hosts[number % hosts.count]) { acknowledged.append("w\(number)") }
             try await Task.sleep(for: .milliseconds(50))
         }
         return acknowledged
     }
 
-    func expectAllKept(_ writes: [Write], at location: SourceLocation = #_sourceLocation) async throws {
+    private func write(_ label: String, at host: Host) async throws -> Bool {
+        try await host.attempt("timeout 10 docker node update --label-add \(label)= node-1 2>/dev/null").succeeded
+    }
+
+    func expectAllKept(_ writes: [String], at location: SourceLocation = #_sourceLocation) async throws {
         let text = try await hosts[hosts.count - 1].sh("docker node inspect -f '{{json .Spec.Labels}}' node-1")
         let labels = try JSONDecoder().decode([String: String].self, from: Data(text.utf8))
-        let lost = writes.map(\.label).filter { labels[$0] == nil }
-        #expect(!writes.isEmpty && lost.isEmpty, "\(lost.count) of \(writes.count) are lost", sourceLocation: location)
+        let lost = writes.filter { labels[$0] == nil }
+        #expect(lost.isEmpty, "\(lost.count) of \(writes.count) are lost", sourceLocation: location)
     }
 }
 

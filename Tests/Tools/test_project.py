@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from harness import sh
+from pytest_swarmlab.machine import STRICT
 from runner.table import Table
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -89,3 +90,42 @@ def test_an_experimental_interface_has_a_guard_or_an_exact_version() -> None:
         for guard, module in re.findall(r"(#if compiler\(<.*\n *)?@_spi\(\w+\) import (\w+)", file.read_text()):
             package = re.search(rf'\.product\(name: "{module}", package: "([^"]+)"', manifest)
             assert f'/{package[1]}", exact:' in manifest if package else guard, f"{file} imports an SPI of {module}"
+
+
+def anchors(page: Path) -> set[str]:
+    """Returns the IDs that GitHub gives to the headings of a page."""
+    text = re.sub(r"(?s)```.*?```", "", page.read_text())
+    return {re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in re.findall(r"^#+ (.*)", text, re.MULTILINE)}
+
+
+def test_the_links_of_the_manual_lead_somewhere() -> None:
+    broken = []
+    for page in tracked("*.md"):
+        for path, anchor in re.findall(r"]\((?!\w+:)([^)#\s]*)#?([^)\s]*)\)", re.sub(r"(?s)```.*?```|`[^`\n]*`", "", page.read_text())):
+            target = page.parent / path if path else page
+            if not target.exists() or (anchor and anchor not in anchors(target)):
+                broken.append(f"{page}: {path}#{anchor}")
+    assert broken == []
+
+
+def test_the_index_of_the_manual_has_every_page() -> None:
+    index = Path("docs/README.md").read_text()
+    pages = tracked(*(f"docs/{part}/*.md" for part in ("tutorials", "guides", "reference", "internals")))
+    assert pages
+    assert [page for page in pages if f"({page.relative_to('docs')})" not in index] == []
+
+
+def test_the_plugin_is_as_strict_as_a_lab_file() -> None:
+    """The plugin is a package of its own, so it has a copy of the script."""
+    (script,) = tracked("Sources/*/strict.sh")
+    assert f"{script.read_text().splitlines()[-1]}; " == STRICT
+
+
+def test_folders_that_use_each_other_are_reported(tmp_path: Path) -> None:
+    (tmp_path / "Package.swift").write_text('path: "Sources/A"')
+    for name, code in {"Low/a": 'struct A { let text = "B" }  // B', "High/b": "struct B { let a: A }"}.items():
+        (tmp_path / "Sources/A" / name).parent.mkdir(parents=True)
+        (tmp_path / f"Sources/A/{name}.swift").write_text(code)
+    assert sh(f"scripts/lint/layers --list {tmp_path}") == "Sources/A: Low < High"
+    (tmp_path / "Sources/A/Low/c.swift").write_text('let text = "\\(B())"')
+    assert "Low uses High: Low/c.swift names B" in sh(f"scripts/lint/layers {tmp_path}", fails=True)

@@ -34,7 +34,7 @@ def tracked(*patterns: str) -> list[Path]:
 
 def test_the_slices_leave_no_test_lesson_or_lab_out() -> None:
     """Compares the slices with what the sources define, which it finds without the table."""
-    rows = [line.split("\t") for line in sh("scripts/test/run --all --list").splitlines()]
+    rows = [line.split("\t") for line in sh("env -u MACHINE_LIGHT scripts/test/run --all --list").splitlines()]
     assert {number for number, *_ in rows} == {"all", *(str(number + 1) for number in range(Table.read(ROOT).slices))}
     found = [(tier, name) for _, tier, _, name in rows]
     assert len(found) == len(set(found)), "a test is in two slices"

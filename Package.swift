@@ -126,7 +126,7 @@ let package = Package(
             name: "LabCommands",
             dependencies: [
                 "LabPage", "LabClasses", "LabSurvival", "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore",
-                "MachineHost", "MachineModel", "Processes", "SwarmlabVersion",
+                "MachineHost", "MachineModel", "GoFlags", "Processes", "SwarmlabVersion",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ],
             path: "Sources/Lab/Commands", swiftSettings: settings),
@@ -190,7 +190,7 @@ let package = Package(
             name: "SwarmNodeRuntime",
             dependencies: [
                 "SwarmManager", "SwarmAgent", "SwarmGateway", "SwarmSupport", "Netlink", "DockerAPI", "IPAddresses", "SwarmModel",
-                "SwarmRPC", "SwarmSecurity", "SwarmStore", "NFTables",
+                "SwarmRPC", "SwarmSecurity", "SwarmStore", "NFTables", "Processes",
             ] + nio + logging,
             path: "Sources/Swarmd/Node", swiftSettings: settings),
         // The Docker Engine API: serves the swarm's endpoints, proxies the others to the engine.
@@ -227,10 +227,10 @@ let package = Package(
             name: "SwarmAgent",
             dependencies: [
                 "DockerAPIClient", "SwarmSecurity", "SwarmModel", "SwarmRPC", "SwarmSupport", "NameService", "Netlink",
-                "NFTables", "GoTemplate", "CMount", "CFanotify", "DockerAPI", "IPAddresses",
+                "NFTables", "GoTemplate", "CMount", "CFanotify", "DockerAPI", "IPAddresses", "Processes",
                 .product(name: "NIOHTTP1", package: "swift-nio"),
             ] + nio + logging,
-            path: "Sources/Swarmd/Agent", swiftSettings: settings),
+            path: "Sources/Swarmd/Agent", resources: scripts, swiftSettings: settings),
         .systemLibrary(name: "CMount", path: "Sources/Swarmd/CMount"),
         .systemLibrary(name: "CFanotify", path: "Sources/Swarmd/CFanotify"),
         .target(

@@ -41,6 +41,16 @@ struct Host: Sendable, Equatable {
         return result.text.hasSuffix("\n") ? String(result.text.dropLast()) : result.text
     }
 
+    /// Changes `daemon.json` with a filter of jq. The engine does not restart.
+    func configureEngine(_ filter: String) async throws {
+        try await sh("jq '\(filter)' /etc/docker/daemon.json >/tmp/daemon.json && cp /tmp/daemon.json /etc/docker/")
+    }
+
+    /// Returns true if swarmd has logged a kindness whose description contains this text.
+    func hasBeenKind(_ text: String) async throws -> Bool {
+        try await sh("journalctl -u swarmd -o cat | grep 'more forgiving than Docker' || true").contains(text)
+    }
+
     /// Ends swarmd as in a crash, and keeps systemd from restarting it.
     func killSwarmd() async throws { try await sh("pkill -KILL -x swarmd; systemctl stop swarmd") }
     func stopSwarmd() async throws { try await sh("systemctl stop swarmd") }

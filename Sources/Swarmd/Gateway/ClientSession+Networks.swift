@@ -153,7 +153,8 @@ extension ClientSession {
             let facts = await service.identity.facts()
             try APIVersion.check(target.version, minimum: facts.minimumVersion, maximum: facts.maximumVersion)
             return try await NetworkAPI(
-                backend: service.backend, engine: service.engine, target: target,
+                backend: service.backend, engine: service.engine,
+                adapter: APIVersionAdapter(target.version, engine: facts.maximumVersion), target: target,
                 fields: request.fields, body: body, isManager: isManager, now: service.now()
             ).respond(to: call)
         } catch {

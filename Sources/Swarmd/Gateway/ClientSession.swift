@@ -75,6 +75,9 @@ struct ClientSession {
                 guard let target, try await serveBuild(head, request, target, &engine) else { return }
             case .engine, .ping:
                 guard try await forward(head, request, route, &engine) else { return }
+            case .engineChange(let isRunning):
+                await service.backend.engineChanged(isRunning: isRunning)
+                guard try await sendUnread(.empty(), request) else { return }
             case .unknown:
                 guard try await sendError(APIError(404, "page not found"), request) else { return }
             }
@@ -183,7 +186,9 @@ struct ClientSession {
             case .swarm(let call):
                 let lookup = NetworkLookup(backend: service.backend, engine: service.engine, prefix: "", isManager: true)
                 let body = route.hasServiceSpec ? await PredefinedNetwork.namingNetworks(in: body, lookup) : body
-                response = try await SwarmAPI(backend: service.backend, taskCache: service.taskCache).respond(
+                response = try await SwarmAPI(
+                    backend: service.backend, taskCache: service.taskCache, engineVersion: facts.maximumVersion
+                ).respond(
                     to: call, target: target, fields: request.fields, body: body)
             case .predefinedNetwork(let name):
                 _ = try await service.backend.control()
@@ -236,7 +241,8 @@ struct ClientSession {
             return try await sendError(error as? APIError ?? APIError(500, "\(error)"), request)
         }
         let keepsAlive = try await stream.run(
-            commonFields: facts.commonFields, isMultiplexedKnown: APIVersionAdapter(target.version).knowsMultiplexedStreams,
+            commonFields: facts.commonFields,
+            isMultiplexedKnown: APIVersionAdapter(target.version, engine: facts.maximumVersion).knowsMultiplexedStreams,
             now: service.now())
         if !keepsAlive { await client.closeWrite() }
         return keepsAlive && request.keepsAlive

@@ -18,6 +18,10 @@ public struct Cluster: Codable, Sendable, Equatable {
     public var defaultAddressPool: [String]
     public var subnetSize: UInt32
     public var dataPathPort: UInt32
+    /// True if the swarm fails where Docker's Swarm mode fails, without any `Kindness`. It never changes.
+    public var isFaithful: Bool?
+    /// True if a user has set the heartbeat period. The spec does not tell if that was the default value.
+    public var hasHeartbeatPeriod: Bool?
 
     /// A PEM certificate and its key.
     public struct KeyPair: Codable, Sendable, Equatable {
@@ -65,6 +69,24 @@ public struct Cluster: Codable, Sendable, Equatable {
 
     /// The certificates that nodes trust, PEM: two during a root rotation.
     public var trustedRoots: String { root.pair.certificate + (nextRoot?.pair.certificate ?? "") }
+}
+
+/// The swarm's settings that replace swarmd's own timeouts.
+extension Cluster {
+    private static let defaults = SwarmSpec().withDefaults
+
+    /// Docker's interval between the heartbeats of a node; nil if swarmd's own timeouts decide when a node is down.
+    public var heartbeatPeriod: Duration? {
+        guard let period = spec.dispatcher?.heartbeatPeriod else { return nil }
+        let isSet = hasHeartbeatPeriod == true || period != Self.defaults.dispatcher?.heartbeatPeriod
+        return isSet || isFaithful == true ? .nanoseconds(period) : nil
+    }
+
+    /// Docker's election timeout, whose ticks are seconds; nil for swarmd's own.
+    public var electionSeconds: UInt32? {
+        guard let ticks = spec.raft?.electionTick else { return nil }
+        return ticks != Self.defaults.raft?.electionTick || isFaithful == true ? UInt32(clamping: ticks) : nil
+    }
 }
 
 /// A removed node. Managers refuse its certificate until that expires.

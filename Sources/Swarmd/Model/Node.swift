@@ -13,6 +13,8 @@ public struct Node: Codable, Sendable, Equatable {
     /// Reported by the node.
     public var description: SwarmNode.Description
     public var state: NodeState
+    /// True if the node is silent, but not down yet. Its tasks stay, and get no new connections.
+    public var isSilent: Bool?
     /// The reason for `state`, if there is one.
     public var message: String
     /// The address from which the node last connected, without a port.

@@ -46,7 +46,8 @@ public struct SupportedVersions: Sendable, Equatable, CustomStringConvertible {
     /// | 2 | nodes report the versions that they support |
     /// | 3 | services have swap limits |
     /// | 4 | node-local networks; networks have a container MTU; standalone containers share addresses |
-    public static let ofThisRelease = SupportedVersions(1, 4)
+    /// | 5 | faithful swarms; nodes can be silent |
+    public static let ofThisRelease = SupportedVersions(1, 5)
 
     /// The versions of a swarmd that reports none.
     public static let unreported = SupportedVersions(1, 1)

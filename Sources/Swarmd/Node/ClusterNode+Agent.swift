@@ -20,6 +20,13 @@ extension ClusterNode: AgentHost {
 
     public func sessionChanged(error: String?) async { state.updateNode { $0.isConnected = error == nil } }
 
+    public func leaderFellSilent(at address: String) async {
+        guard let node = state.node, let id = node.record.membership.managers.first(where: { $0.value == address })?.key else {
+            return
+        }
+        await node.agent.worker.avoid(silentLeader: id)
+    }
+
     public func removed() async {
         guard case .active(let node) = state else { return }
         logger.notice("a manager removed this node from the swarm")
@@ -32,9 +39,10 @@ extension ClusterNode: AgentHost {
     func makeAgent(_ worker: Worker? = nil) -> Agent { Agent(self, worker: worker, group: group, logger: logger) }
 
     /// - Parameter nodeID: empty if the certificate is sealed or lost. Such a worker can still remove the swarm's containers.
-    func makeWorker(nodeID: String, tunnelKey: TunnelKey?) -> Worker {
-        let configuration = Worker.Configuration(
+    func makeWorker(nodeID: String, tunnelKey: TunnelKey?, isFaithful: Bool = false) -> Worker {
+        var configuration = Worker.Configuration(
             nodeID: nodeID, engineSocket: engineSocket, stateDirectory: files.tasks, runDirectory: files.taskFiles)
+        configuration.isFaithful = isFaithful
         let networks = makeDataPlane(nodeID: nodeID, tunnelKey: tunnelKey)
         return Worker(configuration, networks: networks, group: group, logger: logger, now: environment.now) {
             await self.lastDescription()
@@ -45,7 +53,8 @@ extension ClusterNode: AgentHost {
         guard hasOverlayNetworks else { return NoDataPlane() }
         do {
             return try Overlay.ofThisHost(
-                nodeID: nodeID, engineSocket: engineSocket, file: files.networks, tunnelKey: tunnelKey,
+                nodeID: nodeID, engineSocket: engineSocket, file: files.networks, routerNamespace: files.routerNamespace,
+                tunnelKey: tunnelKey,
                 hostAddresses: HostNetworks.singleAddresses, group: group, logger: logger)
         } catch {
             logger.error("overlay networks are unavailable on this node", metadata: ["error": "\(error)"])

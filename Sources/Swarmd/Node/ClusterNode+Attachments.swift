@@ -13,6 +13,7 @@ extension ClusterNode {
         guard case .active(let node) = state else {
             throw APIError(503, refused + (state.error.isEmpty ? "This node is not part of a swarm" : state.error))
         }
+        if request.isRunning { try await node.agent.worker.checkAvailability() }
         let wire = WireAttachRequest.with {
             $0.network = request.network
             $0.address = request.address ?? ""

@@ -26,6 +26,7 @@ extension ClusterNode: SwarmBackend {
         guard case .active(let node) = state else { return info }
         if case .unsupported(let error) = node.manager { info.error = "\(error)" }
         if let reason = node.roleError { info.error = "the node cannot change its role yet: \(reason)" }
+        if let incompatibility { info.error = incompatibility }
         let life = node.record.credentials.identity.peer.validity
         if let problem = life.problem(of: "the certificate of this node", at: Date()) {
             info.error = ([problem] + (node.renewalError.map { ["it cannot be renewed yet: \($0)"] } ?? [])).joined(
@@ -122,6 +123,7 @@ extension ClusterNode: SwarmBackend {
             guard let runtime = node.runningManager else { throw notManager }
             return runtime.manager
         case .locked: throw APIError.locked
+        case .stopped: throw APIError.engineStopped
         case .inactive, .joining, .removed, .failed: throw notManager
         }
     }
@@ -159,12 +161,24 @@ extension ClusterNode: SwarmBackend {
 
     public func networks(verbose: Bool) async throws -> [NetworkResource] {
         if let worker = plainWorker { return await worker.networkResources(verbose: verbose) }
-        return try await runningManager().control.networks(verbose: verbose)
+        let networks = try await runningManager().control.networks(verbose: verbose)
+        let removed = await occupiedNetworks.filter { occupied in !networks.contains { $0.id == occupied.id } }
+        return (networks + removed).sorted { $0.name < $1.name }
     }
 
     public func network(_ name: String, verbose: Bool) async throws -> NetworkResource {
         if let worker = plainWorker { return try await worker.networkResource(name, verbose: verbose) }
-        return try await runningManager().control.network(name, verbose: verbose)
+        do {
+            return try await runningManager().control.network(name, verbose: verbose)
+        } catch let error as APIError where error.status == 404 {
+            guard let removed = await occupiedNetworks.first(where: { [$0.id, $0.name].contains(name) }) else { throw error }
+            return removed
+        }
+    }
+
+    /// The networks that a manager of a faithful swarm shows even if they were removed.
+    private var occupiedNetworks: [NetworkResource] {
+        get async { state.isFaithful ? await state.node?.agent.worker.occupiedNetworks ?? [] : [] }
     }
 
     /// The worker of a node without a manager. It knows the networks that the node takes part in.
@@ -175,6 +189,7 @@ extension ClusterNode: SwarmBackend {
 }
 
 extension APIError {
+    static let engineStopped = APIError(503, ClusterNode.engineFailure)
     static let locked = APIError(
         503, "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker swarm unlock\" to unlock it."
     )

@@ -15,6 +15,7 @@ extension ClusterNode {
     func initializeSwarm(_ request: SwarmInitRequest) async throws -> String {
         if request.forceNewCluster == true, case .active(let node) = state { return try await continueAlone(node, request) }
         try requireInactive()
+        try requireCompatibleEngine()
         if let complaint = request.spec?.validationError() { throw complaint }
         let addresses = HostAddresses.current()
         let listen = try addresses.listen(request.listenAddress ?? "")
@@ -22,14 +23,15 @@ extension ClusterNode {
             request.advertiseAddress ?? "", listen: listen, else: EngineOptions.ofThisHost().defaultAdvertiseAddress)
         let dataPath = try addresses.dataPath(request.dataPathAddress ?? "", advertise: advertise)
         let availability = try Availability(requested: request.availability)
-        let plan = try SwarmPlan(request, now: now())
+        let plan = try SwarmPlan(request, isFaithful: EngineOptions.asksForFaithfulSwarm, now: now())
         let identity = try plan.identity(now: Date())
         let record = NodeRecord(
             credentials: NodeCredentials(identity: identity, roots: try TrustRoots(plan.root)),
             membership: Membership(
                 listenAddress: listen.description, advertiseAddress: advertise.description, dataPathAddress: dataPath,
                 managers: [identity.nodeID: advertise.description], hasStore: true,
-                interface: addresses.interface(of: advertise.host)),
+                interface: addresses.interface(of: advertise.host), isFaithful: plan.cluster.isFaithful,
+                electionSeconds: plan.cluster.electionSeconds),
             unlockKey: try plan.cluster.unlockKey.map { try UnlockKey(parsing: $0) })
         let keys = ManagerKeys(
             dataKeys: DataKeys(DataKey()),
@@ -44,7 +46,9 @@ extension ClusterNode {
             try files.credentialFolder.save(record.credentials, unlockKey: record.unlockKey)
             try files.credentialFolder.save(keys, unlockKey: record.unlockKey)
             runtime = try await ManagerRuntime.start(
-                ManagerRuntime.Parts(credentials: record.credentials, keys: keys, listen: listen, advertise: advertise),
+                ManagerRuntime.Parts(
+                    credentials: record.credentials, keys: keys, listen: listen, advertise: advertise,
+                    electionSeconds: record.membership.electionSeconds),
                 .newCluster, within: Self.startLimit, in: environment
             ) { [files = files, host = environment.hostNetworks()] objects, status in
                 var node = Node(
@@ -69,6 +73,7 @@ extension ClusterNode {
     }
 
     func requireInactive() throws {
+        if case .stopped = state { throw APIError.engineStopped }
         guard case .inactive = state else {
             throw APIError(
                 503,
@@ -86,14 +91,15 @@ extension ClusterNode {
         let availability = try request.availability.flatMap { $0.isEmpty ? nil : try Availability(requested: $0) }
         var record = node.record
         record.membership = try record.membership.changed(by: request, on: .current())
-        guard let parts = try managerParts(of: record) else { throw notManager }
+        guard var parts = try managerParts(of: record) else { throw notManager }
+        parts.isAlone = true
         record.membership.managers = [id: parts.advertise.description]
         await stopNode()
         do {
             let runtime = try await ManagerRuntime.start(
                 parts, .forceNewCluster, within: Self.startLimit, in: environment
-            ) { [files = files, membership = record.membership] objects, status in
-                try await objects.makeOnlyManager(id, member: status.memberID, at: parts.advertise, now: time)
+            ) { [files = files, membership = record.membership, address = parts.advertise] objects, status in
+                try await objects.makeOnlyManager(id, member: status.memberID, at: address, now: time)
                 if let availability {
                     try await objects.changeNode(id) { node in
                         var node = node

@@ -21,6 +21,7 @@ struct JoinLimits: Sendable {
 extension ClusterNode {
     func joinSwarm(_ request: SwarmJoinRequest) async throws {
         try requireInactive()
+        try requireCompatibleEngine()
         let remotes = (request.remoteAddresses ?? []).filter { !$0.isEmpty }
         guard !remotes.isEmpty else { throw APIError(400, "at least 1 RemoteAddr is required to join") }
         let addresses = HostAddresses.current()

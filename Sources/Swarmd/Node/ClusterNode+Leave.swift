@@ -7,6 +7,7 @@ extension ClusterNode {
     func requireLeavable() throws {
         switch state {
         case .inactive: throw notInSwarm
+        case .stopped: throw APIError.engineStopped
         case .locked:
             throw APIError(
                 503, "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.")
@@ -21,6 +22,7 @@ extension ClusterNode {
     func leaveSwarm(force: Bool) async throws {
         if !force { try requireLeavable() }
         if case .inactive = state { throw notInSwarm }
+        if case .stopped = state { throw APIError.engineStopped }
         if case .joining(let attempt) = state {
             attempt.task.cancel()
             _ = await attempt.task.result
@@ -41,9 +43,10 @@ extension ClusterNode {
         state = .inactive
     }
 
-    /// Tells the managers, if they can be reached.
+    /// Tells the managers, if they can be reached. Docker's nodes do not: they are down once their heartbeats are overdue.
     private func announceLeave(of node: ActiveNode) async {
         await releaseAllAddresses()
+        guard !state.isFaithful else { return }
         do {
             if let runtime = node.runningManager {
                 try await withdraw(runtime, id: node.record.nodeID)
@@ -69,6 +72,7 @@ extension ClusterNode {
             try await runtime.members.transferLeadership(to: successor.member)
         }
         try await ClusterStore(runtime.store).markAsLeft(id, now: now())
+        logger.notice("\(Kindness.leaveWithoutDemotion)")
         try await runtime.members.remove(part.member)
     }
 

@@ -73,7 +73,9 @@ extension ClusterNode {
             var keys = try files.credentialFolder.managerKeys(unlockKey: record.unlockKey)
         else { return nil }
         keys.peer = try validPeerCredentials(keys.peer, of: record, at: advertise.host)
-        return ManagerRuntime.Parts(credentials: record.credentials, keys: keys, listen: listen, advertise: advertise)
+        return ManagerRuntime.Parts(
+            credentials: record.credentials, keys: keys, listen: listen, advertise: advertise,
+            electionSeconds: membership.electionSeconds, isAlone: Array(membership.managers.keys) == [record.nodeID])
     }
 
     /// Makes a started manager the node's own, and supervises it.
@@ -90,9 +92,11 @@ extension ClusterNode {
         report()
     }
 
-    func stopManager() async {
+    /// - Parameter namingSuccessor: false leaves the other managers to an election, as Docker's leader does.
+    func stopManager(namingSuccessor: Bool = true) async {
         interruptManagerStart()
-        await state.node?.runningManager?.stop()
+        let hasOthers = (state.membership?.managers.count ?? 0) > 1
+        await state.node?.runningManager?.stop(namingSuccessor: namingSuccessor || !hasOthers)
         state.updateNode { $0.manager = .stopped }
     }
 

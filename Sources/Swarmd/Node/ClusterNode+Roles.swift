@@ -12,6 +12,8 @@ extension ClusterNode {
     public func apply(_ desired: DesiredNodeState) async {
         state.updateNode { $0.desired = desired }
         saveManagers(desired.managers)
+        saveSettings(desired)
+        await state.node?.agent.worker.follow(desired)
         guard needsChange(to: desired) else { return }
         // A manager that becomes a worker need not wait for the others.
         if desired.role == .worker { interruptManagerStart() }
@@ -77,6 +79,17 @@ extension ClusterNode {
             try updateMembership { $0.managers = managers }
         } catch {
             logger.error("cannot save the manager addresses", metadata: ["error": "\(error)"])
+        }
+    }
+
+    private func saveSettings(_ desired: DesiredNodeState) {
+        guard case .active(let node) = state,
+            state.isFaithful != desired.isFaithful || node.record.membership.electionSeconds != desired.electionSeconds
+        else { return }
+        do {
+            try updateMembership { ($0.isFaithful, $0.electionSeconds) = (desired.isFaithful, desired.electionSeconds) }
+        } catch {
+            logger.error("cannot save the swarm's settings", metadata: ["error": "\(error)"])
         }
     }
 

@@ -18,6 +18,7 @@ import SwarmSupport
 /// inactive ──join──▶ joining ──admitted by a manager──▶ active
 /// active ──removed by a manager──▶ removed
 /// any state ──leave──▶ inactive
+/// any state ──engine stops──▶ stopped ──engine starts──▶ as after a restart      (see ClusterNode+Engine.swift)
 ///
 /// after a restart:   inactive,   active,   failed,
 ///                    locked ──unlock──▶ active
@@ -45,6 +46,8 @@ public actor ClusterNode {
         public var engineSocket: String
         /// Path for a link to the folder with the node's certificate while the node is in a swarm; nil for none.
         public var certificatesLink: String?
+        /// The opened `stateDirectory`, if the node is to notice that it was replaced.
+        public var openedDirectory: StateDirectory?
         /// False in tests, which must not change the host's network.
         var hasOverlayNetworks = true
         var joinLimits = JoinLimits()
@@ -61,6 +64,7 @@ public actor ClusterNode {
     }
 
     let engineSocket: String
+    let directory: StateDirectory?
     let hasOverlayNetworks: Bool
     let joinLimits: JoinLimits
     let environment: ManagerRuntime.Environment
@@ -73,6 +77,8 @@ public actor ClusterNode {
     var state = MembershipState.inactive
     private var description = SwarmNode.Description()
     private var hasEngineFailed = false
+    /// The reason why the engine cannot be in the swarm, as last reported.
+    private(set) var incompatibility: String?
 
     /// - Parameters:
     ///   - checkEngine: returns true if the engine responds. Called every second.
@@ -84,6 +90,7 @@ public actor ClusterNode {
     ) {
         engineSocket = configuration.engineSocket
         hasOverlayNetworks = configuration.hasOverlayNetworks
+        directory = configuration.openedDirectory
         joinLimits = configuration.joinLimits
         environment = ManagerRuntime.Environment(
             files: NodeFiles(
@@ -126,7 +133,7 @@ public actor ClusterNode {
         var saved: Membership?
         do {
             saved = try files.membership()
-            guard var membership = saved else { return try files.eraseAll() }
+            guard var membership = saved else { return try await reset() }
             try files.eraseBackups(except: membership.backup)
             membership = try saveAddressChange(of: membership) ?? membership
             saved = membership
@@ -139,6 +146,15 @@ public actor ClusterNode {
             logger.error("cannot resume the node's part in the swarm", metadata: ["error": "\(error)"])
             state = .failed("\(error)", saved)
         }
+    }
+
+    /// Removes what is left of an interrupted attempt to enter a swarm, or of a membership whose files were deleted.
+    private func reset() async throws {
+        try files.eraseAll()
+        if hasOverlayNetworks, await Worker.hasLeftovers(engineSocket: engineSocket, group: group) {
+            await makeWorker(nodeID: "", tunnelKey: nil).removeAll()
+        }
+        state = .inactive
     }
 
     /// Activates a node that is in a swarm already. It renews its certificate if that has expired.
@@ -159,14 +175,14 @@ public actor ClusterNode {
     /// Starts the worker and the agent of a node in a swarm.
     func activate(_ record: NodeRecord) {
         let tunnelKey = loadTunnelKey()
-        let worker = makeWorker(nodeID: record.nodeID, tunnelKey: tunnelKey)
+        let worker = makeWorker(nodeID: record.nodeID, tunnelKey: tunnelKey, isFaithful: record.membership.isFaithful == true)
         let agent = makeAgent(worker)
         let running = RunningAgent(worker) {
             await withDiscardingTaskGroup { group in
                 // Ends when cancelled, or after it has reported that the node was removed.
                 group.addTask { try? await agent.run() }
                 group.addTask { await self.renewCertificates() }
-                group.addTask { for await _ in worker.engineEnds.subscribe() { await self.lockAfterEngine() } }
+                group.addTask { for await _ in worker.engineEnds.subscribe() { await self.engineEnded() } }
             }
         }
         state = .active(ActiveNode(record, tunnelKey: tunnelKey, agent: running))
@@ -192,7 +208,7 @@ public actor ClusterNode {
         interruptOperations()
         state.updateNode { $0.desired = nil }
         await agent.stop()
-        await stopManager()
+        await stopManager(namingSuccessor: !state.isFaithful)
     }
 
     // MARK: Reports to the leader
@@ -204,6 +220,11 @@ public actor ClusterNode {
         while !Task.isCancelled {
             let responds = await checkEngine()
             guard !Task.isCancelled else { return }
+            if responds {
+                await resumeAfterEngine()
+            } else if await needsStop(isEngineGone: hasEngineFailed || !EngineOptions.isRunning) {
+                await stopWithEngine()
+            }
             health.record(responds: responds, now: .now)
             if health.hasFailed != hasEngineFailed {
                 hasEngineFailed = health.hasFailed
@@ -213,8 +234,9 @@ public actor ClusterNode {
             if responds, description.engine == nil || nextDescription <= .now {
                 nextDescription = .now + Timeouts.ofThisHost.engineDescription
                 let new = await describe()
-                if new != description {
-                    description = new
+                let problem = EngineOptions.ofThisHost().incompatibility(inFaithfulSwarm: state.isFaithful)
+                if new != description || problem != incompatibility {
+                    (description, incompatibility) = (new, problem)
                     report()
                 }
             } else if !responds {
@@ -225,7 +247,7 @@ public actor ClusterNode {
         }
     }
 
-    private static let engineFailure = "the Docker Engine on this node does not respond"
+    static let engineFailure = "the Docker Engine on this node does not respond"
 
     /// Returns the last description, or a new one if there is none yet.
     func lastDescription() async -> SwarmNode.Description {
@@ -242,7 +264,7 @@ public actor ClusterNode {
         guard let node = state.node else { return NodeReport(description: description, isServing: false) }
         var report = NodeReport(
             description, of: node.record, isServing: node.runningManager != nil, tunnelKey: node.tunnelKey)
-        if hasEngineFailed { report.failure = Self.engineFailure }
+        report.failure = hasEngineFailed ? Self.engineFailure : incompatibility ?? ""
         return report
     }
 

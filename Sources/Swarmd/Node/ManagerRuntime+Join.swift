@@ -39,7 +39,9 @@ extension ManagerRuntime {
         try folder.save(record.credentials, unlockKey: unlockKey)
         try folder.save(keys, unlockKey: unlockKey)
         let runtime = try await start(
-            Parts(credentials: record.credentials, keys: keys, listen: listen, advertise: advertise, storePeer: peer),
+            Parts(
+                credentials: record.credentials, keys: keys, listen: listen, advertise: advertise, storePeer: peer,
+                electionSeconds: answer.electionSeconds == 0 ? nil : answer.electionSeconds),
             .join(answer.members.map { EtcdConfiguration.Peer(name: $0.nodeID, url: $0.peerURL) }),
             within: Timeouts.ofThisHost.request * 3, in: environment)
         do {

@@ -52,6 +52,10 @@ struct ManagerRuntime: Sendable {
         var storeToken: String?
         /// The address with which a new member has joined; nil for the usual one.
         var storePeer: HostPort?
+        /// Nil for swarmd's own timeout.
+        var electionSeconds: UInt32?
+        /// True if the node knows of no other manager.
+        var isAlone = false
 
         /// The address to bind. The client's default, 0.0.0.0, stands for both families.
         var binding: HostPort {
@@ -77,12 +81,17 @@ struct ManagerRuntime: Sendable {
         let peers = try await freeStorePeers(listen: listen, advertise: parts.advertise, group: group)
         let files = environment.files
         let nodeID = parts.credentials.identity.nodeID
-        let configuration = EtcdConfiguration(
+        var configuration = EtcdConfiguration(
             name: nodeID, dataDirectory: files.store, socketDirectory: files.storeSocket,
             peerListenURL: peers.listen.map { "https://\($0)" }.joined(separator: ","),
             peerAdvertiseURL: "https://\(parts.storePeer ?? parts.advertise.storePeer)",
             peerIdentity: try parts.keys.peer.write(to: files), start: start,
             clusterToken: parts.storeToken ?? parts.credentials.identity.clusterID)
+        configuration.isAlone = parts.isAlone
+        if let seconds = parts.electionSeconds {
+            // etcd accepts 50 s at most.
+            configuration.timeouts.election = max(configuration.timeouts.election, .seconds(min(seconds, 50)))
+        }
         let process = try EtcdProcess(configuration, group: group, logger: logger)
         let dataKeys = DataKeyRing(parts.keys.dataKeys)
         let recovery = Task(executorPreference: Task.executor) {
@@ -194,10 +203,17 @@ struct ManagerRuntime: Sendable {
     func waitUntilInformed() async { for await _ in manager.view.states() { return } }
 
     /// Stops the manager and its store, whatever state they are in.
-    func stop() async {
+    ///
+    /// - Parameter namingSuccessor: false keeps a leader from handing over, which etcd does unless it is killed.
+    func stop(namingSuccessor: Bool = true) async {
         task.cancel()
         _ = await task.result
-        await process.stop()
+        guard !namingSuccessor, (try? await members.status())?.isLeader == true else { return await process.stop() }
+        // etcd saves its commit index with the next entry. Without it, `--force-new-cluster` would discard the last change.
+        var flush = Transaction()
+        flush.delete("flush")
+        guard (try? await store.commit(flush, within: Timeouts.ofThisHost.election)) != nil else { return await process.stop() }
+        await process.stop(grace: .zero)
     }
 
     enum End: Sendable {

@@ -17,6 +17,8 @@ enum MembershipState: Sendable {
     case removed(ActiveNode)
     /// Unable to use its saved state, for the reason given. Nothing runs.
     case failed(String, Membership?)
+    /// Waiting for the engine to start, and then resuming from its files. Nothing runs.
+    case stopped(Membership?)
 }
 
 extension MembershipState {
@@ -29,7 +31,7 @@ extension MembershipState {
         case .joining: "pending"
         case .locked: "locked"
         case .active: "active"
-        case .removed, .failed: "error"
+        case .removed, .failed, .stopped: "error"
         }
     }
 
@@ -40,6 +42,7 @@ extension MembershipState {
         case .joining(let attempt): attempt.lastError
         case .removed: Self.removedText
         case .failed(let reason, _): reason
+        case .stopped: ClusterNode.engineFailure
         }
     }
 
@@ -47,7 +50,7 @@ extension MembershipState {
     var node: ActiveNode? {
         switch self {
         case .active(let node), .removed(let node): node
-        case .inactive, .joining, .locked, .failed: nil
+        case .inactive, .joining, .locked, .failed, .stopped: nil
         }
     }
 
@@ -56,17 +59,19 @@ extension MembershipState {
         switch self {
         case .active(let node), .removed(let node): node.record
         case .joining(let attempt): attempt.record
-        case .inactive, .locked, .failed: nil
+        case .inactive, .locked, .failed, .stopped: nil
         }
     }
 
     var membership: Membership? {
         switch self {
         case .locked(let membership): membership
-        case .failed(_, let membership): membership
+        case .failed(_, let membership), .stopped(let membership): membership
         case .inactive, .joining, .active, .removed: record?.membership
         }
     }
+
+    var isFaithful: Bool { membership?.isFaithful == true }
 
     /// Changes the node whose worker runs.
     ///

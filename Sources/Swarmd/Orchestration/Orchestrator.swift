@@ -30,6 +30,9 @@ public struct Orchestrator {
     var detachedTasks: Set<String> = []
     /// Tasks to keep in each slot; negative keeps all.
     public var history = 5
+    public var isFaithful = false
+    /// The kindnesses that decisions have relied on, until the caller removes them.
+    public var kindnesses: Set<Kindness> = []
     private let makeID: () -> String
 
     /// - Parameter makeID: Returns an ID for a new task.
@@ -178,7 +181,9 @@ public struct Orchestrator {
         if service.allocationError == nil { unallocated.remove(id) } else { unallocated.insert(id) }
         var plan = Plan(
             service, tasks: (tasksByService[id] ?? []).compactMap { tasks[$0] }, nodes: nodes, now: now, makeID: makeID)
+        plan.isFaithful = isFaithful
         plan.reconcile(history: history)
+        kindnesses.formUnion(plan.kindnesses)
         wakeTimes[id] = plan.wakeTime
         for change in plan.changes { apply(change) }
         changes += plan.changes

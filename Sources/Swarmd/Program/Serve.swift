@@ -16,6 +16,9 @@ struct Serve: AsyncParsableCommand {
     var engineSocket = "/run/swarmd/engine.sock"
     @Option(help: "Path for a link to the folder with the node's certificate, present while the node is in a swarm.")
     var linkCertificates: String?
+    @Flag(help: "Keep the state in the engine's directory swarm, as Docker does, and make --state-dir a link to it.")
+    var stateInEngineDir = false
+
     @Option(help: "Socket for clients.")
     var dockerSocket = "/run/docker.sock"
     @Option(help: "ADDRESS:PORT for clients over TLS.")
@@ -46,16 +49,14 @@ struct Serve: AsyncParsableCommand {
         let log = logger
         try FileManager.default.createDirectory(
             atPath: directories.runDir, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
-        // A process that was killed may take a moment to end.
-        guard let lock = try await NodeLock.acquire(directories.stateDir, within: .seconds(10)) else {
-            throw ValidationError("another swarmd is using \(directories.stateDir)")
-        }
-        defer { withExtendedLifetime(lock) {} }
+        let directory = StateDirectory(directories.stateDir, isInEngineFolder: stateInEngineDir)
+        do { try await directory.open() } catch { throw ValidationError("\(error)") }
         let group = Self.group
         let engine = EngineDescription(socket: engineSocket, group: group)
         var settings = directories.configuration
         settings.engineSocket = engineSocket
         settings.certificatesLink = linkCertificates
+        settings.openedDirectory = directory
         let node = ClusterNode(
             settings, group: group, logger: log, now: SystemClock.now, checkEngine: { await engine.responds() }
         ) { await Self.describe(engine, log) }

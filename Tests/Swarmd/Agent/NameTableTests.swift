@@ -231,4 +231,29 @@ import Testing
         networks.endpoints[NodeNetworks.Key("front", "t1")] = nil
         #expect(try Self.ask("down", from: "10.0.1.11", NameTable(networks, nodeID: "n1")) == .refused)
     }
+
+    @Test func `a faithful swarm has no name for a service without a ready task`() throws {
+        var networks = Self.networks
+        networks.isFaithful = true
+        let table = NameTable(networks, nodeID: "n1")
+        #expect(try Self.ask("down", from: "10.0.1.11", table) == .noSuchName)
+        guard case .records(let records) = try Self.ask("web", from: "10.0.1.11", table) else { throw CancellationError() }
+        #expect(records.map(\.timeToLive) == [600])
+    }
+
+    @Test func `servers from the first one on the loopback interface are left to the engine`() throws {
+        var networks = Self.networks
+        for (chosen, asked) in [
+            (["127.0.0.1", "192.0.2.8"], []), (["192.0.2.7", "::1", "192.0.2.8"], try Self.servers("192.0.2.7")),
+        ] {
+            networks.endpoints[NodeNetworks.Key("front", "l1")]?.nameservers = chosen
+            let table = NameTable(networks, nodeID: "n1", upstreams: try Self.servers("192.0.2.1"))
+            #expect(try Self.ask("example.org", from: "10.0.1.14", table) == .forward(asked))
+        }
+    }
+
+    @Test func `the tasks of a silent leader get no connections, unless they are the only ones`() {
+        let ready = Self.networks.avoiding(node: "n2").endpoints.values.filter(\.isReady)
+        #expect(Set(ready.map(\.taskID)) == ["t1", "d1", "p1", "p2", "p3", "p4", "p5"])
+    }
 }

@@ -154,4 +154,15 @@ struct WorkerFaultTests {
             #expect(await fixture.engine.container(of: task.id)?.starts == 1)
         }
     }
+
+    @Test(arguments: [("28.5.2", "No such image: nothere:latest"), ("29.7.2", "connection refused")])
+    func `the reason of a failed pull shows as in the engine's own Swarm mode`(version: String, error: String) async throws {
+        try await WorkerFixture.with(engineVersion: version) { fixture in
+            await fixture.engine.fail("pull", .refuse(500, "connection refused"))
+            let task = TaskRecord.sample(image: "nothere")
+            await fixture.assign(task, complete: true)
+            let status = try await fixture.wait(for: task.id, .rejected)
+            #expect(status.error == error)
+        }
+    }
 }

@@ -108,4 +108,28 @@ struct EventTests {
         running.cancel()
         await running.value
     }
+
+    @Test func `each event of a JSON text sequence has its separator`() async throws {
+        try await GatewayFixture.with(engine: { socket in
+            guard try socket.receiveMessage() != nil else { return }
+            try socket.send("HTTP/1.1 200 OK\r\nContent-Type: application/json-seq\r\nTransfer-Encoding: chunked\r\n\r\n")
+            try socket.send("4\r\n\u{1e}{}\n\r\n")
+            _ = try socket.receive()
+        }) { gateway in
+            let client = try gateway.connect()
+            try client.send("GET /v1.55/events HTTP/1.1\r\nHost: a\r\nAccept: application/json-seq\r\n\r\n")
+            try await blocking {
+                _ = try client.receive(through: "\r\n\r\n")
+                let chunk = try client.receive(through: "\n\r\n")
+                #expect(chunk == "4\r\n\u{1e}{}\n\r\n")
+            }
+            await gateway.backend.emit(Self.event)
+            try await blocking {
+                _ = try client.receive(through: "\r\n")
+                let line = try client.receive(through: "\n")
+                #expect(line?.hasPrefix("\u{1e}{") == true)
+                client.closeBoth()
+            }
+        }
+    }
 }

@@ -104,6 +104,23 @@ import Testing
             }
         }
     }
+
+    @Test func `with a heartbeat period, a node is silent first, and down after Docker's times`() {
+        var monitor = NodeMonitor(known: ["absent"], timeouts: timeouts, now: start)
+        monitor.heartbeatPeriod = .seconds(5)
+        for (session, id) in ["closed", "cut", "back"].enumerated() { monitor.open(id, session: UInt64(session), now: start) }
+        monitor.close("closed", session: 0, now: start)
+        var (silent, down): ([String: Double], [String: Double]) = ([:], [:])
+        for time in stride(from: 0.25, through: 31, by: 0.25) {
+            if time >= 14 { #expect(monitor.recordMessage(from: "back", session: 2, now: seconds(time)) == (time == 14)) }
+            for id in monitor.check(now: seconds(time)) { down[id] = time }
+            for node in monitor.takeSilent(now: seconds(time)) {
+                silent[node.hasConnected ? node.id : "unknown \(node.id)"] = time
+            }
+        }
+        #expect(silent == ["closed": 3.5, "cut": 4.5, "back": 4.5, "unknown absent": 5])
+        #expect(down == ["closed": 15, "cut": 15, "absent": 30])
+    }
 }
 
 /// A monitor that is checked at the regular interval.

@@ -24,7 +24,10 @@ copy() { # FROM TO
             --exclude=root/var/lib/swarmd --exclude=docker/swarm root docker containerd || : >"$2/failed"
     } | tar -x -p --xattrs --xattrs-include='*' --numeric-owner --warning=none -C "$2"
     [ ! -e "$2/failed" ]
-    for path in root/var/lib/swarmd docker/swarm; do [ ! -e $path ] || cp -a --sparse=always $path "$2/$path"; done
+    for path in root/var/lib/swarmd docker/swarm; do
+        # The target of a link exists only in the machine.
+        if [ -L $path ] || [ -e $path ]; then cp -a --sparse=always $path "$2/$path"; fi
+    done
     while read -r path; do [ ! -e "$path" ] || cp -a --link "$path" "$2/$path"; done <"$2/shared"
 }
 

@@ -121,11 +121,13 @@ struct NetworkingConfiguration: Encodable, Sendable, Equatable {
         var network: String
         var addresses: Addresses?
         var mac: String?
+        var driverOptions: [String: String]?
 
         enum CodingKeys: String, CodingKey {
             case network = "NetworkID"
             case addresses = "IPAMConfig"
             case mac = "MacAddress"
+            case driverOptions = "DriverOpts"
         }
     }
 
@@ -225,16 +227,18 @@ extension ContainerConfiguration {
         guard let first = endpoints.first else { return }
         host.networkMode = first.network
         networking = NetworkingConfiguration(
-            endpoints: Dictionary(endpoints.map { ($0.network, .init($0)) }) { first, _ in first })
-        if let resolver = endpoints.compactMap(\.resolver).first { host.nameservers = ["\(resolver)"] }
+            endpoints: Dictionary(endpoints.map { ($0.network, .init($0, of: task)) }) { first, _ in first })
+        guard let resolver = endpoints.compactMap(\.resolver).first else { return }
+        host.nameservers = ["\(resolver)"] + Nameservers(host.nameservers).fallbacks
     }
 }
 
 extension NetworkingConfiguration.Endpoint {
     /// The MAC address is derived from the IP address, so other nodes can compute it.
-    init(_ endpoint: ContainerEndpoint) {
+    init(_ endpoint: ContainerEndpoint, of task: TaskRecord) {
         self.init(
             network: endpoint.network, addresses: endpoint.address.map { .init(address: "\($0)") },
-            mac: endpoint.address.map { "\(MACAddress(overlay: $0))" })
+            mac: endpoint.address.map { "\(MACAddress(overlay: $0))" },
+            driverOptions: task.spec.networks?.first { $0.target == endpoint.networkID }?.driverOptions)
     }
 }

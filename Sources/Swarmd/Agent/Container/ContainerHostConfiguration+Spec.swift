@@ -39,6 +39,11 @@ extension ContainerHostConfiguration {
     private static func securityOptions(_ privileges: ContainerSpec.Privileges?) -> [String] {
         guard let privileges else { return [] }
         var options: [String] = []
+        if let credentials = privileges.credentialSpec {
+            // Only engines on Windows accept them.
+            let sources = [("file", credentials.file), ("registry", credentials.registry), ("config", credentials.config)]
+            options += sources.compactMap { scheme, name in name.nonEmpty.map { "credentialspec=\(scheme)://\($0)" } }
+        }
         if let context = privileges.seLinux {
             if context.isDisabled == true { options.append("label=disable") }
             for (name, value) in [

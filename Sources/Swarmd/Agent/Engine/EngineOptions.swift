@@ -9,6 +9,10 @@ package struct EngineOptions: Sendable {
         var nameservers: [String]?
         var remappedUser: String?
         var hasLiveRestore: Bool?
+        var labels: [String]?
+        var dataRoot: String?
+        var firewallBackend: String?
+        var hasFirewall: Bool?
 
         enum CodingKeys: String, CodingKey {
             case advertiseAddress = "swarm-default-advertise-addr"
@@ -16,6 +20,10 @@ package struct EngineOptions: Sendable {
             case nameservers = "dns"
             case remappedUser = "userns-remap"
             case hasLiveRestore = "live-restore"
+            case labels
+            case dataRoot = "data-root"
+            case firewallBackend = "firewall-backend"
+            case hasFirewall = "iptables"
         }
     }
 
@@ -27,6 +35,11 @@ package struct EngineOptions: Sendable {
     let remapsUsers: Bool
     /// True if containers go on while the engine is stopped.
     let hasLiveRestore: Bool
+    /// The folder with the engine's images and containers.
+    package let dataRoot: String
+    /// True if the engine has the label with which `machine create --faithful` asks for faithful swarms.
+    let isFaithful: Bool
+    private let usesNftables: Bool
 
     /// - Parameters:
     ///   - arguments: the engine's command line.
@@ -47,6 +60,17 @@ package struct EngineOptions: Sendable {
         remapsUsers = (value(of: "--userns-remap") ?? settings?.remappedUser ?? "") != ""
         hasLiveRestore =
             arguments.contains { ["--live-restore", "--live-restore=true"].contains($0) } || settings?.hasLiveRestore == true
+        dataRoot = (value(of: "--data-root") ?? settings?.dataRoot)?.nonEmpty ?? "/var/lib/docker"
+        isFaithful = (values(of: "--label") + (settings?.labels ?? [])).contains("swarmlab.faithful=true")
+        usesNftables =
+            (value(of: "--firewall-backend") ?? settings?.firewallBackend) == "nftables"
+            && !arguments.contains("--iptables=false") && settings?.hasFirewall != false
+    }
+
+    /// Returns the reason why the engine cannot be in a swarm, in Docker's words; nil if it can.
+    package func incompatibility(inFaithfulSwarm isFaithful: Bool) -> String? {
+        if hasLiveRestore, isFaithful { return "--live-restore daemon configuration is incompatible with swarm mode" }
+        return usesNftables ? "--firewall-backend=nftables is incompatible with swarm mode" : nil
     }
 
     private static let processFile = "/run/docker.pid"
@@ -63,11 +87,20 @@ package struct EngineOptions: Sendable {
     package static func ofThisHost() -> EngineOptions {
         let start = start
         if let known = newest.withLock({ $0 }), known.start == start { return known.options }
-        let arguments = process.map { file("/proc/\($0)/cmdline") } ?? Data()
-        let options = EngineOptions(
-            arguments: arguments.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }, file: file)
+        let arguments = arguments
+        let options = EngineOptions(arguments: arguments, file: file)
         if let start, !arguments.isEmpty { newest.withLock { $0 = (start, options) } }
         return options
+    }
+
+    /// True if the engine has the label now. A fork gets its labels while its engine runs.
+    package static var asksForFaithfulSwarm: Bool { EngineOptions(arguments: arguments, file: file).isFaithful }
+
+    /// True if the engine's process exists.
+    package static var isRunning: Bool { !arguments.isEmpty }
+
+    private static var arguments: [String] {
+        (process.map { file("/proc/\($0)/cmdline") } ?? Data()).split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
     }
 
     private static func file(_ path: String) -> Data { FileManager.default.contents(atPath: path) ?? Data() }

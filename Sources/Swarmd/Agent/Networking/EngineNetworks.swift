@@ -24,12 +24,13 @@ enum EngineNetworks {
             ], labels: [NetworkLabel.network: network.id])
     }
 
-    /// The bridge that connects containers to the outside in Docker's own Swarm mode. Here, nothing uses it, but people reach the
-    /// node at its address, which usually is 172.18.0.1.
+    static let gatewayBridgeName = "docker_gwbridge"
+
+    /// The bridge that connects containers to their node and to the outside: see `GatewayLayer`.
     static let gatewayBridge = NetworkCreateRequest(
-        name: "docker_gwbridge", driver: "bridge",
+        name: gatewayBridgeName, driver: "bridge",
         options: [
-            bridgeOption: "docker_gwbridge", "com.docker.network.bridge.enable_icc": "false",
+            bridgeOption: gatewayBridgeName, "com.docker.network.bridge.enable_icc": "false",
             "com.docker.network.bridge.enable_ip_masquerade": "true",
         ], labels: [NetworkLabel.network: ""])
 
@@ -86,7 +87,9 @@ extension EngineClient {
     /// Returns the options of the gateway bridge. People create it themselves to keep ports off their public addresses.
     private func gatewayBridgeOptions() async throws -> [String: String] {
         do {
-            return try await send(Request(.GET, "/networks/docker_gwbridge")).decode(EngineNetworks.Summary.self).options ?? [:]
+            return try await send(Request(.GET, "/networks/\(EngineNetworks.gatewayBridgeName)")).decode(
+                EngineNetworks.Summary.self
+            ).options ?? [:]
         } catch let error as APIError where error.status == 404 {
             return [:]
         }

@@ -16,11 +16,12 @@ extension Overlay {
     /// - Parameters:
     ///   - engineSocket: the engine's own unix socket.
     ///   - file: the path for saved networks, such as `/var/lib/swarmd/networks.json`.
+    ///   - routerNamespace: the path for the network namespace of `GatewayLayer`, in memory.
     ///   - tunnelKey: this node's key for encrypted networks, if it has one.
     ///   - hostAddresses: returns the addresses without which this host is cut off.
     /// - Throws: an error if netlink is not available.
     public static func ofThisHost(
-        nodeID: String, engineSocket: String, file: String, tunnelKey: TunnelKey?,
+        nodeID: String, engineSocket: String, file: String, routerNamespace: String, tunnelKey: TunnelKey?,
         hostAddresses: @escaping @Sendable () -> [IPv4Address], group: any EventLoopGroup, logger: Logger
     ) throws -> Overlay {
         let links = try LinkLayer(nodeID: nodeID)
@@ -44,9 +45,10 @@ extension Overlay {
             logger: logger)
         let names = NameLayer(
             nodeID: nodeID, server: NameServer(on: group.next(), port: Int(NameLayer.port), logger: logger),
-            engineServers: { EngineOptions.ofThisHost().nameservers })
+            logger: logger, engineServers: { EngineOptions.ofThisHost().nameservers })
+        let gateway = GatewayLayer(nodeID: nodeID, namespace: routerNamespace, links: try LinkTable(), nft: nft, logger: logger)
         return Overlay(
-            encryption: EncryptionLayer(links: links, key: tunnelKey), layers: [links, balancing, names, fastPath],
+            encryption: EncryptionLayer(links: links, key: tunnelKey), layers: [links, balancing, gateway, names, fastPath],
             externalChanges: { monitor.changes { $0.needsRepair(ignoring: transactions) } },
             engine: EngineClient(socket: engineSocket, group: group), file: NetworksFile(path: file, logger: logger),
             mtu: { await links.mtu(of: $0, in: $1) }, hostAddresses: hostAddresses, logger: logger)
@@ -85,11 +87,12 @@ extension NetlinkChange {
     func needsRepair(ignoring transactions: LocalTransactionTracker) -> Bool {
         switch self {
         case .link(let link, let isRemoved):
-            return (isRemoved || !link.isUp) && (LinkPlan.isManaged(link.name) || link.name == EncryptionPlan.device)
+            let others = [EncryptionPlan.device, GatewayRules.overlayLink, GatewayRules.bridgeLink]
+            return (isRemoved || !link.isUp) && (LinkPlan.isManaged(link.name) || others.contains(link.name))
         case .address(_, let isRemoved), .neighbour(_, let isRemoved), .forwarding(_, let isRemoved): return isRemoved
         case .ruleset(let change):
             return !transactions.consume(change.process)
-                && ["\(BalancingRules.none.name)", "filter"].contains(where: change.tables.contains)
+                && ["\(BalancingRules.none.name)", "\(GatewayRules.none.name)", "filter"].contains(where: change.tables.contains)
         case .missed:
             transactions.reset()
             return true

@@ -285,6 +285,7 @@ public actor Overlay: DataPlane {
         do {
             _ = try await engineNetwork(ingress, own: own)
             try await engine.createGatewayBridge()
+            for layer in layers { await layer.engineNetworksChanged() }
         } catch {
             logger.debug("cannot create the engine's ingress network yet", metadata: ["error": "\(error)"])
         }

@@ -78,6 +78,7 @@ public struct Agent: Sendable {
                 try await Task.sleep(for: .milliseconds(50))
             case .silent:
                 delay = timing.retryDelay.first
+                await host.leaderFellSilent(at: address)
                 await host.sessionChanged(error: "the session with manager \(address) has ended")
                 // A machine without power refuses nothing. Until that connection has timed out, the next leader counts this node as down.
                 untried = [address] + (await host.managers().filter { $0 != address }.shuffled())

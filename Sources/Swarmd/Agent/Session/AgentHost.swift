@@ -15,10 +15,13 @@ public protocol AgentHost: Sendable {
     func apply(_ state: DesiredNodeState) async
     /// Reports the state of the session: nil if connected, or the reason why not.
     func sessionChanged(error: String?) async
+    /// Reports that the leader, at this address, has stopped sending heartbeats.
+    func leaderFellSilent(at address: String) async
     /// Called when the node has been removed from the swarm.
     func removed() async
 }
 
 extension AgentHost {
     public func endpoint(of manager: String) async -> String { manager }
+    public func leaderFellSilent(at address: String) async {}
 }

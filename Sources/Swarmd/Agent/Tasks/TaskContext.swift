@@ -13,6 +13,9 @@ struct TaskContext: Sendable {
     var data: @Sendable (TaskRecord) async throws -> [TaskData]?
     var networks: any DataPlane
     var localNetworks: LocalNetworks
+    var isFaithful: @Sendable () async -> Bool
+    /// Returns the engine's version, such as `26.1.5`.
+    var engineVersion: @Sendable () async -> String?
     /// The time between the end of new connections to a task and its stop, so that other nodes notice.
     var drainTime: Duration
     /// Reports a new status, and saves it if necessary.

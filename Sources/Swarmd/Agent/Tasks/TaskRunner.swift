@@ -31,7 +31,8 @@ actor TaskRunner {
 
     private enum Pull: Sendable {
         case inProgress(Task<Void, Never>)
-        case finished
+        /// With the reason if the pull has failed.
+        case finished(failure: String?)
     }
 
     /// - Parameter isNew: true if the task cannot have a container yet.
@@ -200,6 +201,11 @@ extension TaskRunner {
                 found.config.labels?[TaskLabels.taskID] == task.id
             else { throw error }
             return update(from: found)
+        } catch let error as APIError where error.message.hasPrefix("No such image") {
+            // Docker gives the reason from version 29 on.
+            let major = Int(await context.engineVersion()?.prefix { $0.isNumber } ?? "") ?? 0
+            guard major >= 29, case .finished(let failure?) = pulling else { throw error }
+            throw InvalidTask(failure)
         }
         stateMachine.handle(.created(container: container))
     }
@@ -215,17 +221,18 @@ extension TaskRunner {
                 Task { [images = context.images, logger = context.logger] in
                     do {
                         try await images.pull(image, auth: auth)
+                        self.pullEnded(failure: nil)
                     } catch {
                         logger.info("cannot pull image", metadata: ["image": "\(image)", "error": "\(error)"])
+                        self.pullEnded(failure: "\(error)")
                     }
-                    self.pullEnded()
                 })
             return false
         }
     }
 
-    private func pullEnded() {
-        pulling = .finished
+    private func pullEnded(failure: String?) {
+        pulling = .finished(failure: failure)
         signal()
     }
 
@@ -313,7 +320,8 @@ extension TaskRunner {
         if let exit {
             // Other tasks are replaced after any exit, and need not wait for the engine's return.
             let endsWithSuccess = task.jobIteration != nil || task.spec.restartPolicy?.condition == "on-failure"
-            if exit.code == 0, endsWithSuccess, try await context.engine.hasStoppedForShutdown(container) {
+            let isFaithful = await context.isFaithful()
+            if exit.code == 0, endsWithSuccess || isFaithful, try await context.engine.hasStoppedForShutdown(container) {
                 stateMachine.handle(.failed("task: stopped because the engine was shut down"))
             } else {
                 stateMachine.handle(.exited(container: container, code: exit.code, cause: exit.cause))
@@ -343,7 +351,8 @@ extension TaskRunner {
         guard !task.networks.isEmpty, stateMachine.status.state == .running, !hasDrained else { return }
         hasDrained = true
         await context.networks.drain(task.id)
-        let end = ContinuousClock.now + context.drainTime
+        // Docker waits two seconds for its gossip.
+        let end = await ContinuousClock.now + max(context.drainTime, context.isFaithful() ? .seconds(2) : .zero)
         while exit == nil, !isGone, ContinuousClock.now < end {
             try Task.checkCancellation()
             await waitForChange(atMost: end - ContinuousClock.now)

@@ -60,18 +60,27 @@ extension Worker {
     /// - Returns: the container's ID; nil if it is in no swarm network.
     public func checkStart(of name: String) async throws -> String? {
         guard hasAttachments, let found = try? await engine.inspect(name), !attachments(of: found.id).isEmpty else { return nil }
+        do {
+            if found.state.pid == 0 { try checkAvailability() }
+            try await checkAddresses(of: found)
+        } catch let error as APIError {
+            // As the engine does after a failed start. `docker run --rm` waits for it.
+            if found.host?.isRemovedAtEnd == true { try? await engine.remove(found.id) }
+            throw error
+        }
+        return found.id
+    }
+
+    private func checkAddresses(of found: ContainerInspection) async throws {
         // The other container may just have stopped.
         let limit = ContinuousClock.now + .seconds(2)
         while found.state.pid == 0, let (network, address) = attachments(of: found.id).lazy.compactMap(conflict).first {
             guard ContinuousClock.now < limit else {
-                // As the engine does after a failed start. `docker run --rm` waits for it.
-                if found.host?.isRemovedAtEnd == true { try? await engine.remove(found.id) }
                 let reason = APIError.remote(.failedPrecondition, "Address already in use: \(address) in network \(network)")
                 throw APIError(reason.status, "Could not attach to network \(network): \(reason.message)")
             }
             try await Task.sleep(for: .milliseconds(50))
         }
-        return found.id
     }
 
     private func conflict(of attachment: Attachment) -> (network: String, address: String)? {

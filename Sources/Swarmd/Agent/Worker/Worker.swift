@@ -25,6 +25,8 @@ public actor Worker {
         public var drainTime = Timeouts.ofThisHost.drain
         /// The time that a standalone container waits for its network.
         public var attachTimeout: Duration = .seconds(30)
+        /// True if the node knows that its swarm is faithful. A new node learns it from the leader.
+        public var isFaithful = false
 
         public init(nodeID: String, engineSocket: String, stateDirectory: String, runDirectory: String) {
             self.nodeID = nodeID
@@ -59,6 +61,13 @@ public actor Worker {
     /// The same, also while the data plane has not taken them yet.
     private var newestNetworks = NodeNetworks()
     private var publications = 0
+    var isFaithful: Bool
+    /// True if the node is paused or drained.
+    var isUnavailable = false
+    /// The networks that this node has left, as long as it has tasks in them.
+    var formerNetworks: [String: NetworkResource] = [:]
+    /// The node of a leader that has fallen silent, and the task that ends this suspicion.
+    var silentLeader: (nodeID: String, end: Task<Void, any Error>?)?
     /// Address reservations of standalone containers, by ID.
     var attachments: [String: Attachment] = [:]
     /// The attachments that were disconnected, by container and by this node's address there, which may remain its DNS server.
@@ -91,6 +100,7 @@ public actor Worker {
         describe: @escaping @Sendable () async -> SwarmNode.Description
     ) {
         self.configuration = configuration
+        isFaithful = configuration.isFaithful
         self.networks = networks
         engine = EngineClient(socket: configuration.engineSocket, group: group)
         localNetworks = LocalNetworks(engine: engine, logger: logger)
@@ -150,10 +160,14 @@ public actor Worker {
         for id in assignments.removedSecrets { data[TaskData.Key(.secret, id)] = nil }
         for id in assignments.removedConfigs { data[TaskData.Key(.config, id)] = nil }
         let isFirst = assignments.isComplete && !isComplete
-        if assignments.isComplete { isComplete = true }
+        if assignments.isComplete {
+            isComplete = true
+            leaveSilentLeaderToSuccessor()
+        }
         if assignments.isComplete || !assignments.network.isEmpty {
             var updated = assignments.isComplete ? NodeNetworks() : nodeNetworks
             updated.apply(assignments.network)
+            recordFormerNetworks(before: updated)
             // Networks come before the tasks that use them.
             newestNetworks = annotated(updated, for: assignments.tasks)
             await publishNetworks()
@@ -198,7 +212,8 @@ public actor Worker {
     ///
     /// - Parameter new: tasks that have just arrived.
     private func annotated(_ networks: NodeNetworks, for new: [TaskRecord] = []) -> NodeNetworks {
-        var networks = networks
+        var networks = silentLeader.map { networks.avoiding(node: $0.nodeID) } ?? networks
+        networks.isFaithful = isFaithful ? true : nil
         for task in new + entries.values.lazy.map(\.task).filter(\.hasLocalNetworks) where task.hasLocalNetworks {
             let hasExit = task.networks.contains { $0.localSpec.map { $0.isInternal != true } ?? false }
             for key in task.networks.map({ NodeNetworks.Key($0.networkID, task.id) }) {
@@ -267,7 +282,8 @@ public actor Worker {
         TaskContext(
             engine: engine, images: images, files: files, node: { [weak self] in await self?.facts() ?? Self.unknown },
             data: { [weak self] task in try await self?.data(of: task) }, networks: networks, localNetworks: localNetworks,
-            drainTime: configuration.drainTime,
+            isFaithful: { [weak self] in await self?.isFaithful ?? false },
+            engineVersion: { [describe] in await describe().engine?.version }, drainTime: configuration.drainTime,
             report: { [weak self] id, status in await self?.record(id, status) }, now: now, retryDelay: configuration.retryDelay,
             logger: logger)
     }
@@ -388,6 +404,11 @@ extension Worker {
                 logger.debug("cannot remove all orphaned containers yet", metadata: ["error": "\(error)"])
             }
         }
+    }
+
+    /// Returns true if the engine has overlay networks, although the node is in no swarm because its state was deleted.
+    public static func hasLeftovers(engineSocket: String, group: any EventLoopGroup) async -> Bool {
+        (try? await EngineClient(socket: engineSocket, group: group).swarmNetworks())?.contains(where: \.isOverlay) == true
     }
 
     /// Removes all containers, networks and files of a node that leaves the swarm. Call it after `run` has ended.

@@ -8,6 +8,7 @@ import SwarmModel
 struct NetworkAPI {
     let backend: any SwarmBackend
     let engine: Engine
+    let adapter: APIVersionAdapter
     let target: RequestTarget
     let fields: HeaderFields
     let body: ByteBuffer
@@ -50,9 +51,15 @@ struct NetworkAPI {
         var network = network
         // As in Swarm mode, where the engine answers for networks that exist on this node, and the manager for others.
         if containers != nil { network.labels = network.labels ?? [:] }
-        var inspection = try JSONValue(encoding: network)
+        var inspection = try json(of: network)
         if let containers { inspection["Containers"] = containers }
         return .json(inspection)
+    }
+
+    private func json(of network: NetworkResource) throws -> JSONValue {
+        var value = try JSONValue(encoding: network)
+        if adapter.showsIPv4 { value["EnableIPv4"] = .bool(true) }
+        return value
     }
 
     /// Explains a service's "network not found" error if the engine has a local network with that name.
@@ -62,7 +69,8 @@ struct NetworkAPI {
         let words = error.message.split(separator: " ")
         guard error.status == 404, words.count == 4, words[0] == "network", words[2...] == ["not", "found"],
             NetworkLookup.isName(String(words[1])),
-            let response = try? await engine.get("/networks/\(words[1])"), response.status == 200
+            let response = try? await engine.get("/networks/\(words[1])"), response.status == 200,
+            (try? response.decode(NetworkLookup.Local.self))?.swarmID == nil
         else { return error }
         return APIError(
             403,
@@ -96,7 +104,7 @@ struct NetworkAPI {
             (network.services, network.peers) = (nil, nil)
             return network
         }
-        return .json(.array(try networks.map(JSONValue.init(encoding:)) + local))
+        return .json(.array(try networks.map(json) + local))
     }
 
     private func prune() async throws -> Response? {
@@ -151,15 +159,24 @@ struct NetworkAPI {
                 403, "Cannot create a multi-host network from a worker node. Please create the network from a manager node.")
         }
         _ = try JSONBody.decode(NetworkCreateRequest.self, from: body, contentType: fields["content-type"])
+        if adapter.setsIPv4, case .bool(false)? = try JSONParser.parse(body.readableBytesView)[field: "EnableIPv4"] {
+            throw APIError(400, "IPv4 cannot be disabled in a Swarm scoped network")
+        }
         let allowsDuplicate = target.version.map { APIVersion($0) < APIVersion("1.44") } ?? false
         if request.checksDuplicate ?? !allowsDuplicate, !["bridge", "host", "none", "default"].contains(name),
             let local = try await lookup.local(name),
-            local.name == name, local.swarmID == nil
+            local.name == name, try await isListed(local)
         {
             throw APIError(409, "network with name \(name) already exists")
         }
         let id = try await backend.control().createNetwork(request)
         return try .json(["Id": id, "Warning": ""], status: 201)
+    }
+
+    /// Returns true if clients see a network of the engine. A faithful swarm still lists a removed network while it has tasks here.
+    private func isListed(_ local: NetworkLookup.Local) async throws -> Bool {
+        guard let id = local.swarmID else { return true }
+        return try await backend.networks(verbose: false).contains { $0.id == id }
     }
 }
 

@@ -7,6 +7,7 @@ import SwarmModel
 struct ObjectAPI {
     let backend: any SwarmBackend
     let taskCache: TaskJSONCache
+    let adapter: APIVersionAdapter
     let target: RequestTarget
     let fields: HeaderFields
     let body: ByteBuffer
@@ -21,7 +22,7 @@ struct ObjectAPI {
             if collection == .tasks { return try .json(try await backend.control().task(name)) }
             let defaults = try SwarmAPI.boolean("insertDefaults", target)
             let service = try await backend.control().service(name, defaults: defaults)
-            return try .json(APIVersionAdapter(target.version).forClient(service))
+            return try .json(adapter.forClient(service))
         case .create(let collection): return try await create(collection)
         case .change(let collection, let name): return try await change(collection, name)
         case .remove(let collection, let name):
@@ -42,7 +43,6 @@ struct ObjectAPI {
         }
         if collection == .tasks { return .json(try taskCache.body(of: try await control.tasks(filters))) }
         let filter = try ServiceFilter(filters)
-        let adapter = APIVersionAdapter(target.version)
         let counting = try adapter.knowsCounts && SwarmAPI.boolean("status", target)
         return try .json(try await control.services(counting: counting).filter(filter.includes).map(adapter.forClient))
     }
@@ -50,10 +50,10 @@ struct ObjectAPI {
     private func create(_ collection: SwarmCollection) async throws -> Response {
         if let kind = collection.kind {
             let spec = try decoded(SwarmDataSpec.self) ?? SwarmDataSpec()
-            try APIVersionAdapter(target.version).check(spec, kind)
+            try adapter.check(spec, kind)
             return try .json(["ID": try await backend.control().createData(kind, spec)], status: 201)
         }
-        let spec = APIVersionAdapter(target.version).fromClient(try decoded(ServiceSpec.self) ?? ServiceSpec())
+        let spec = adapter.fromClient(try decoded(ServiceSpec.self) ?? ServiceSpec())
         let response = try await backend.control().createService(spec, registryAuth: fields["x-registry-auth"] ?? "")
         return try .json(response, status: 201)
     }
@@ -67,7 +67,7 @@ struct ObjectAPI {
             try await backend.control().updateData(kind, name, version: version, spec: spec)
             return .empty()
         }
-        let spec = APIVersionAdapter(target.version).fromClient(try decoded(ServiceSpec.self) ?? ServiceSpec())
+        let spec = adapter.fromClient(try decoded(ServiceSpec.self) ?? ServiceSpec())
         let version = try SwarmAPI.version(of: "service", target)
         let source = target.value("registryAuthFrom")
         guard let from = ServiceUpdate.RegistryAuthSource(rawValue: source.isEmpty ? "spec" : source) else {

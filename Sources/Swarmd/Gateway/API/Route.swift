@@ -9,6 +9,8 @@ enum Route: Equatable {
     case ping
     case info
     case events
+    /// The notice of the engine's systemd unit that the engine has started or stopped.
+    case engineChange(isRunning: Bool)
     /// Inspects an engine network that services may use, such as `host`, with the scope `swarm`.
     case predefinedNetwork(String)
     case swarm(SwarmCall)
@@ -97,6 +99,8 @@ enum Route: Equatable {
         case ("GET", "_ping", 0): return .ping
         case ("GET", "info", 0): return .info
         case ("GET", "events", 0): return .events
+        case ("POST", "swarmd", 1):
+            return ["engine-started": true, "engine-stopped": false][rest[0]].map { .engineChange(isRunning: $0) }
         case ("GET", "system", 1): return rest[0] == "df" ? .diskUsage : nil
         case ("GET", "swarm", 0): return .swarm(.inspect)
         case ("GET", "swarm", 1): return rest[0] == "unlockkey" ? .swarm(.unlockKey) : nil

@@ -6,6 +6,8 @@ import NIOCore
 struct SwarmAPI: Sendable {
     let backend: any SwarmBackend
     let taskCache: TaskJSONCache
+    /// The engine's newest API version.
+    let engineVersion: String
 
     func respond(to call: Route.SwarmCall, target: RequestTarget, fields: HeaderFields, body: ByteBuffer) async throws -> Response
     {
@@ -45,8 +47,11 @@ struct SwarmAPI: Sendable {
             try await backend.control().updateNode(name, version: version, spec: spec)
         case .removeNode(let name): try await backend.control().removeNode(name, force: target.flag("force"))
         case .list, .get, .create, .change, .remove, .logs:
-            return try await ObjectAPI(backend: backend, taskCache: taskCache, target: target, fields: fields, body: body)
-                .respond(to: call)
+            return try await ObjectAPI(
+                backend: backend, taskCache: taskCache, adapter: APIVersionAdapter(target.version, engine: engineVersion),
+                target: target, fields: fields, body: body
+            )
+            .respond(to: call)
         }
         return .empty()
     }

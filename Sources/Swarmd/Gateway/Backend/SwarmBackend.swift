@@ -68,6 +68,8 @@ public protocol SwarmBackend: Sendable {
     /// Completes `docker network connect` or `disconnect` with a network of the engine.
     func localNetworksChanged(of container: String) async
 
+    /// Reacts to a stop or a start of the engine. systemd waits for it, so the node's files can be copied or replaced in between.
+    func engineChanged(isRunning: Bool) async
     /// The swarm's events from now on. The stream stays silent while this node is not a manager.
     func events() async -> AsyncStream<SwarmEvent>
 }
@@ -124,6 +126,8 @@ public struct ContainerAttachmentRequest: Sendable, Equatable {
     public var containerName: String?
     /// DNS servers for external names; empty to use the node's.
     public var nameservers: [String]
+    /// True if the container runs already.
+    public var isRunning = false
 
     public init(
         network: String, address: String? = nil, aliases: [String] = [], containerName: String? = nil, nameservers: [String] = []

@@ -36,9 +36,10 @@ struct EventStream {
             return response.keepsAlive && request.keepsAlive
         }
         let isChunked = response.body == .chunked
+        let separator = response.fields["content-type"]?.hasPrefix("application/json-seq") == true ? Self.recordSeparator : []
         let last = await withTaskGroup(of: Step.self) { group in
-            group.addTask { await copyEngine(response.body, isChunked) }
-            group.addTask { await copySwarm(isChunked) }
+            group.addTask { await copyEngine(response.body, isChunked, separator) }
+            group.addTask { await copySwarm(isChunked, separator) }
             group.addTask {
                 await client.waitForInputEnd()
                 return .clientEnded
@@ -57,7 +58,7 @@ struct EventStream {
     }
 
     /// Forwards whole lines only, so that swarm events cannot split an engine event.
-    private func copyEngine(_ body: BodyFraming, _ isChunked: Bool) async -> Step {
+    private func copyEngine(_ body: BodyFraming, _ isChunked: Bool, _ separator: [UInt8]) async -> Step {
         var framing = body
         var pending = ByteBuffer()
         do {
@@ -67,7 +68,7 @@ struct EventStream {
                     let lines = pending.readSlice(length: end + 1 - pending.readerIndex)
                 else { continue }
                 pending.discardReadBytes()
-                let shown = await translated(lines)
+                let shown = await translated(lines, separator)
                 if shown.readableBytes > 0 { try await client.write(Self.framed(shown, isChunked)) }
             }
             if pending.readableBytes > 0 { try await client.write(Self.framed(pending, isChunked)) }
@@ -78,21 +79,25 @@ struct EventStream {
     }
 
     /// Returns the engine's events with the swarm's IDs of networks.
-    private func translated(_ lines: ByteBuffer) async -> ByteBuffer {
+    private func translated(_ lines: ByteBuffer, _ separator: [UInt8]) async -> ByteBuffer {
         var result = ByteBuffer()
-        for line in lines.readableBytesView.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).dropLast() {
+        for record in lines.readableBytesView.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).dropLast() {
+            let line = record.drop(while: separator.contains)
             let event = filter.namesNetworks || line.starts(with: Self.networkEvent) ? try? JSONParser.parse(line) : nil
             let changed: JSONValue? = if let event { await networkIDs.translated(event: event) } else { nil }
             if let shown = changed ?? event, !filter.includes(engineEvent: shown) { continue }
+            result.writeBytes(separator)
             if let changed { result.writeString(changed.text) } else { result.writeBytes(line) }
             result.writeString("\n")
         }
         return result
     }
 
+    /// The beginning of each event in a JSON text sequence (RFC 7464).
+    private static let recordSeparator: [UInt8] = [0x1e]
     private static let networkEvent = #"{"Type":"network""#.utf8
 
-    private func copySwarm(_ isChunked: Bool) async -> Step {
+    private func copySwarm(_ isChunked: Bool, _ separator: [UInt8]) async -> Step {
         let encoder = JSONEncoder()
         encoder.outputFormatting = .withoutEscapingSlashes
         do {
@@ -100,7 +105,7 @@ struct EventStream {
                 let message = EventMessage(
                     kind: event.kind, action: event.action, actor: .init(id: event.id, attributes: event.attributes),
                     scope: "swarm", time: event.time)
-                var line = ByteBuffer(bytes: try encoder.encode(message))
+                var line = ByteBuffer(bytes: separator + (try encoder.encode(message)))
                 line.writeString("\n")
                 // Cancelling a write would close the connection, so it runs in its own task.
                 let bytes = Self.framed(line, isChunked)

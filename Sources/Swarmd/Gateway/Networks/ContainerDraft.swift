@@ -99,7 +99,9 @@ struct ContainerDraft: Sendable {
             }
         }
         let ordered = [attachments[mode]].compactMap { $0 } + attachments.sorted { $0.key < $1.key }.map(\.value)
-        if let resolver = ordered.compactMap(\.resolver).first { host[field: "Dns"] = .array([.string("\(resolver)")]) }
+        if let resolver = ordered.compactMap(\.resolver).first {
+            host[field: "Dns"] = .array((["\(resolver)"] + Nameservers(nameservers).fallbacks).map(JSONValue.string))
+        }
         body[field: "HostConfig"] = host
         return ByteBuffer(string: body.text)
     }

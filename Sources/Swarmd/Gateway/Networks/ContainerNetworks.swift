@@ -228,9 +228,10 @@ struct ContainerNetworks: Sendable {
     {
         var request = try JSONParser.parse(body.readableBytesView)
         let endpoint = EndpointDraft(request[field: "EndpointConfig"] ?? .null)
-        let draft = endpoint.draft(
+        var draft = endpoint.draft(
             network: network, container: String(existing.name.drop { $0 == "/" }),
             hostname: existing.config?.hostname ?? "", nameservers: try await externalNameservers(of: existing))
+        draft.isRunning = existing.state?.isRunning == true
         return try await withAttachments { attachments in
             guard let attachment = try await attach(draft, owner) else { return nil }
             attachments[network] = attachment
@@ -273,7 +274,10 @@ struct ContainerNetworks: Sendable {
         if let requested = await backend.nameservers(of: container.id, behind: first) { return requested }
         let subnets = try await backend.networks(verbose: false).filter { $0.driver == "overlay" }
             .flatMap { $0.ipam.config ?? [] }.compactMap { IPv4Block($0.subnet ?? "") }
-        return nameservers.filter { server in !subnets.contains { IPv4Address(server).map($0.contains) == true } }
+        // All queries of such a container go to swarmd, so the engine cannot ask its loopback interface afterwards.
+        return nameservers.filter { server in
+            !Nameservers.isLoopback(server) && !subnets.contains { IPv4Address(server).map($0.contains) == true }
+        }
     }
 
     private static func container(in body: ByteBuffer) -> String? {

@@ -6,9 +6,13 @@ struct APIVersionAdapter {
     /// Nil for the current version.
     private let version: APIVersion?
     private let text: String
+    private let engine: APIVersion
 
-    /// - Parameter version: The version in the request's path.
-    init(_ version: String?) {
+    /// - Parameters:
+    ///   - version: The version in the request's path.
+    ///   - engine: The engine's newest version.
+    init(_ version: String?, engine: String) {
+        self.engine = APIVersion(engine)
         self.version = version.map(APIVersion.init)
         text = version ?? ""
     }
@@ -20,6 +24,15 @@ struct APIVersionAdapter {
 
     /// True if the client knows the media type for multiplexed streams.
     var knowsMultiplexedStreams: Bool { !isBefore("1.42") }
+
+    /// True if networks have the field `EnableIPv4`, as from Docker 28 on.
+    var showsIPv4: Bool { engine >= APIVersion("1.48") }
+
+    /// True if the client can set `EnableIPv4`.
+    var setsIPv4: Bool { showsIPv4 && !isBefore("1.48") }
+
+    /// True if a service spec has no field `Networks` of its own, as from Docker 29 on.
+    private var lacksServiceNetworks: Bool { engine >= APIVersion("1.52") }
 
     func fromClient(_ spec: ServiceSpec) -> ServiceSpec {
         var spec = spec
@@ -41,6 +54,9 @@ struct APIVersionAdapter {
             spec.taskTemplate.container?.privileges?.appArmor = nil
             spec.taskTemplate.container?.privileges?.noNewPrivileges = nil
             spec.taskTemplate.container?.healthcheck?.startInterval = nil
+        }
+        if lacksServiceNetworks {
+            if isBefore("1.44") { spec.moveNetworksToTasks() } else { spec.networks = nil }
         }
         // See `forClient`.
         if isBefore("1.44"), spec.networks == spec.taskTemplate.networks { spec.networks = nil }
@@ -68,8 +84,12 @@ struct APIVersionAdapter {
 
     /// Before version 1.44, the service spec listed its networks, too.
     func forClient(_ service: SwarmService) -> SwarmService {
-        guard isBefore("1.44"), service.spec.networks == nil else { return service }
         var service = service
+        if lacksServiceNetworks {
+            service.spec.moveNetworksToTasks()
+            service.previousSpec?.moveNetworksToTasks()
+        }
+        guard isBefore("1.44"), service.spec.networks == nil else { return service }
         service.spec.networks = service.spec.taskTemplate.networks
         let previous = service.previousSpec?.taskTemplate.networks
         service.previousSpec?.networks = previous
@@ -80,5 +100,12 @@ struct APIVersionAdapter {
         guard spec.templating == nil || !isBefore("1.37") else {
             throw APIError(400, "\(kind.noun) templating is not supported on the specified API version: \(text)")
         }
+    }
+}
+
+extension ServiceSpec {
+    fileprivate mutating func moveNetworksToTasks() {
+        if taskTemplate.networks?.isEmpty != false, let networks { taskTemplate.networks = networks }
+        networks = nil
     }
 }

@@ -16,7 +16,7 @@ extension Control {
         for index in found.indices {
             let service = services[index].value
             let tasks = tasksByService[service.id] ?? []
-            found[index].serviceStatus = service.counts(of: tasks.map { $0.value.seen(on: state.nodes) })
+            found[index].serviceStatus = service.counts(of: tasks.map { $0.value.seen(in: state) })
         }
         return found
     }

@@ -54,6 +54,7 @@ extension Cluster {
     mutating func change(to new: SwarmSpec, now: Timestamp) throws {
         let old = spec
         spec = new.withDefaults
+        if spec.dispatcher != old.dispatcher { hasHeartbeatPeriod = true }
         let locks = spec.encryption?.autoLockManagers ?? false
         if locks != (unlockKey != nil) { unlockKey = locks ? UnlockKey().text : nil }
 

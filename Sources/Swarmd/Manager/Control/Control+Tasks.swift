@@ -28,16 +28,20 @@ extension Control {
 extension ClusterState {
     fileprivate func apiObjects(of tasks: [Versioned<TaskRecord>]) -> [SwarmTask] {
         let networks = networks.mapValues { $0.value.attached(version: $0.version) }
-        return tasks.map { $0.value.seen(on: nodes).apiObject(version: $0.version, in: networks) }
+        return tasks.map { $0.value.seen(in: self).apiObject(version: $0.version, in: networks) }
     }
 }
 
 extension TaskRecord {
     /// Returns the task as `orphaned` if its node is down or removed: it may still run there or not, so listing it as running would be
     /// misleading. The desired state stays unchanged, and the real state returns with the node.
-    func seen(on nodes: [String: Versioned<Node>]) -> TaskRecord {
-        guard let nodeID, status.state >= .assigned, !status.state.isTerminal else { return self }
-        let node = nodes[nodeID]?.value
+    ///
+    /// A faithful swarm shows the last reported state, as Docker does.
+    func seen(in state: ClusterState) -> TaskRecord {
+        guard state.cluster?.isFaithful != true, let nodeID, status.state >= .assigned, !status.state.isTerminal else {
+            return self
+        }
+        let node = state.nodes[nodeID]?.value
         guard node.map({ [.down, .disconnected].contains($0.state) }) ?? true else { return self }
         var task = self
         task.status.state = .orphaned

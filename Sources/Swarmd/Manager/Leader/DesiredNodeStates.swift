@@ -11,10 +11,12 @@ struct DesiredNodeStates {
     /// The public key that node certificates must be signed with; nil unless the root certificate is being replaced.
     private let newIssuer: String?
     private let removed: Set<String>
+    private let cluster: Cluster
 
     /// - Returns: nil if the state is incomplete.
     init?(_ state: ClusterState) {
         guard let cluster = state.cluster else { return nil }
+        self.cluster = cluster
         nodes = state.nodes
         removed = state.removed
         managers = Dictionary(state.managers.compactMap { node in node.manager.map { (node.id, $0.address) } }) { first, _ in
@@ -29,8 +31,13 @@ struct DesiredNodeStates {
         guard let node = nodes[id]?.value else { return nil }
         // The node's report of its issuer may be outdated. An unnecessary renewal does no harm.
         let renewsCertificate = newIssuer != nil && node.description.tlsInfo?.issuerPublicKey != newIssuer
-        return DesiredNodeState(role: node.role, renewsCertificate: renewsCertificate, managers: managers, roots: roots)
+        var state = DesiredNodeState(role: node.role, renewsCertificate: renewsCertificate, managers: managers, roots: roots)
+        (state.isFaithful, state.electionSeconds) = (cluster.isFaithful == true, cluster.electionSeconds)
+        state.isUnavailable = node.spec.availability != Availability.active.rawValue
+        return state
     }
+
+    var heartbeatPeriod: Duration? { cluster.heartbeatPeriod }
 
     func isRemoved(_ id: String) -> Bool { removed.contains(id) }
 }

@@ -117,7 +117,11 @@ struct LeaderLoops: Sendable {
         try await performing("record the state of \(updates.count == 1 ? "node \(updates[0].node)" : "nodes")") {
             do {
                 let changes = try await objects.write(updates, copies: view.current?.nodes ?? [:], fence: fence, now: now())
-                for (old, new) in changes where old.state != new.state { log(new) }
+                for (old, new) in changes where old.state != new.state {
+                    log(new)
+                    let hasFailed = updates.contains { $0.node == new.id && $0.state == .failed }
+                    if hasFailed, view.current?.cluster?.heartbeatPeriod == nil { logger.notice("\(Kindness.quickFailover)") }
+                }
             } catch let error where updates.count > 1 && !error.endsLeadership && !error.isTemporary {
                 for update in updates { try await record([update]) }
             } catch let error as APIError where error.status == 400 {
@@ -135,6 +139,7 @@ struct LeaderLoops: Sendable {
     private func log(_ node: Node) {
         switch node.state {
         case .ready: logger.notice("Node \(node.id)/\(node.address) joined")
+        case .unknown: logger.notice("node has not found the new leader", metadata: ["node": "\(node.id)"])
         default: logger.notice("node is down", metadata: ["node": "\(node.id)"])
         }
     }

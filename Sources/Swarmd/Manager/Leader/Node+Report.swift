@@ -18,6 +18,7 @@ extension Node {
             (description.engine, description.resources) = (former.engine, former.resources)
         }
         (state, message) = report.failure.isEmpty ? (.ready, "") : (.down, report.failure)
+        isSilent = nil
         tunnelKey = report.tunnelKeyText
         newestVersion = report.versions.newest
         if role == .manager, let advertised = report.address {

@@ -6,6 +6,9 @@ import SwarmSupport
 /// A node counts as down when its session has been silent for too long, or when it does not reconnect soon after its session
 /// ended, as it would after a restart of its agent. The caller supplies the time. If a check comes late, this process was
 /// suspended; all deadlines then move by the delay, so that nodes are not blamed for it.
+///
+/// With a `heartbeatPeriod`, such a node is only silent at first, and down after Docker's times. Docker's nodes notice a silent one
+/// through their gossip, in about the same time.
 struct NodeMonitor: Sendable {
     /// Interval between calls of `check`.
     static let checkInterval = max(Timeouts.ofThisHost.leaderCheck, .milliseconds(250))
@@ -15,11 +18,19 @@ struct NodeMonitor: Sendable {
         var session: UInt64?
         /// Time of the node's last message, or of its disconnection.
         var updated: ContinuousClock.Instant
-        /// Time at which the node counts as down.
+        /// Time at which the node counts as silent.
         var deadline: ContinuousClock.Instant
+        /// Time of the node's last message; nil if it has sent none to this leader.
+        var heard: ContinuousClock.Instant?
+        var isSilent = false
         var isDown = false
     }
 
+    /// Nodes send a message every second, whatever the period is.
+    private static let shortestGrace: Duration = .seconds(3)
+
+    /// See `Cluster.heartbeatPeriod`.
+    var heartbeatPeriod: Duration?
     private let timeouts: Timeouts
     private var nodes: [String: Presence] = [:]
     private var lastCheck: ContinuousClock.Instant
@@ -33,20 +44,20 @@ struct NodeMonitor: Sendable {
 
     /// Records a new session, which replaces an older one.
     mutating func open(_ id: String, session: UInt64, now: ContinuousClock.Instant) {
-        nodes[id] = Presence(session: session, updated: now, deadline: now + timeouts.session)
+        nodes[id] = Presence(session: session, updated: now, deadline: now + timeouts.session, heard: now)
     }
 
     /// Records a message of a node.
     ///
-    /// - Returns: true if the node had been down.
+    /// - Returns: true if the node had been silent or down.
     mutating func recordMessage(from id: String, session: UInt64, now: ContinuousClock.Instant) -> Bool {
         guard var presence = nodes[id], presence.session == session else { return false }
-        let wasDown = presence.isDown
-        presence.isDown = false
+        let wasAway = presence.isDown || presence.isSilent
+        (presence.isDown, presence.isSilent, presence.heard) = (false, false, now)
         presence.updated = now
         presence.deadline = now + timeouts.session
         nodes[id] = presence
-        return wasDown
+        return wasAway
     }
 
     mutating func close(_ id: String, session: UInt64, now: ContinuousClock.Instant) {
@@ -85,13 +96,30 @@ struct NodeMonitor: Sendable {
         for (id, presence) in nodes where !presence.isDown {
             var presence = presence
             // Messages received after the suspension already set a full deadline.
-            if presence.updated <= due { presence.deadline += late }
-            if presence.deadline <= now {
+            if presence.updated <= due {
+                presence.deadline += late
+                if let heard = presence.heard { presence.heard = heard + late } else { presence.updated += late }
+            }
+            if failure(of: presence) <= now {
                 presence.isDown = true
                 failed.append(id)
             }
             nodes[id] = presence
         }
         return failed.sorted()
+    }
+
+    /// Returns the nodes that fell silent since the last call, but are not down yet. Call it after `check`.
+    mutating func takeSilent(now: ContinuousClock.Instant) -> [(id: String, hasConnected: Bool)] {
+        let silent = nodes.filter { !$0.value.isDown && !$0.value.isSilent && $0.value.deadline <= now }
+        for id in silent.keys { nodes[id]?.isSilent = true }
+        return silent.map { ($0.key, $0.value.heard != nil) }
+    }
+
+    /// Returns the time at which a node is down. Docker waits three periods, and six for nodes that have yet to find a new leader.
+    private func failure(of presence: Presence) -> ContinuousClock.Instant {
+        guard let heartbeatPeriod else { return presence.deadline }
+        let grace = max(heartbeatPeriod * 3, Self.shortestGrace)
+        return presence.heard.map { $0 + grace } ?? presence.updated + grace * 2
     }
 }

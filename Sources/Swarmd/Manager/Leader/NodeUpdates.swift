@@ -6,6 +6,10 @@ import SwarmRPC
 struct NodeUpdate: Sendable {
     enum State: Sendable {
         case ready
+        /// The node sends no messages, but is not down yet.
+        case silent
+        /// The node has not found this leader, but is not down yet.
+        case unknown
         /// The node sends no messages.
         case failed
         /// The node has left the swarm.
@@ -26,7 +30,13 @@ struct NodeUpdate: Sendable {
 
     /// Applies everything but the report.
     func applyState(to node: inout Node) {
+        node.isSilent = state == .silent ? true : nil
         switch state {
+        case .silent: node.manager?.reachability = .unreachable
+        case .unknown:
+            guard node.state == .ready else { return }
+            (node.state, node.message) = (.unknown, #"Node moved to "unknown" state due to leadership change in cluster"#)
+            node.manager?.reachability = .unreachable
         case .ready:
             (node.state, node.message) = (.ready, "")
             node.manager?.reachability = .reachable
@@ -59,7 +69,7 @@ struct NodeUpdates {
 
     /// Forgets a failure that is not written yet, because the node has connected again.
     mutating func dropFailure(of node: String) {
-        guard let update = waiting[node]?.update, update.state == .failed else { return }
+        guard let update = waiting[node]?.update, update.isLost, update.state != .left else { return }
         if update.report == nil { waiting[node] = nil } else { waiting[node]?.update.state = .ready }
     }
 

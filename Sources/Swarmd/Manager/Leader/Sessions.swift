@@ -162,6 +162,7 @@ final class Sessions: Sendable {
     func update(to desired: DesiredNodeStates) {
         let ends = inner.withLock { inner in
             inner.desired = desired
+            inner.monitor.heartbeatPeriod = desired.heartbeatPeriod
             return inner.outbound.filter { node, _ in !inner.update(node) }.compactMap { inner.ends[$0.value.session]?.end }
         }
         for end in ends { end() }
@@ -190,7 +191,13 @@ final class Sessions: Sendable {
     /// - Parameter time: wall-clock time, for the certificates. Failure detection uses a monotonic clock.
     func check(at time: Timestamp) {
         for expired in inner.withLock({ $0.ends.values.filter { $0.until < time } }) { expired.end() }
-        update { for node in $0.monitor.check(now: now()) { $0.updates.add(.failed, of: node) } }
+        update { inner in
+            let now = now()
+            for node in inner.monitor.check(now: now) { inner.updates.add(.failed, of: node) }
+            for node in inner.monitor.takeSilent(now: now) {
+                inner.updates.add(node.hasConnected ? .silent : .unknown, of: node.id)
+            }
+        }
     }
 
     /// Ends all sessions, so that nodes look for the new leader at once.

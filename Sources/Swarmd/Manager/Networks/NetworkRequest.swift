@@ -18,6 +18,10 @@ extension NetworkCreateRequest {
         }
         if isIngress == true, isAttachable == true { throw .remote(.invalidArgument, "ingress network cannot be attachable") }
         if isIPv6Enabled == true { throw .remote(.unimplemented, "swarm networks do not support IPv6") }
+        if configFrom?.network.nonEmpty != nil {
+            throw .remote(
+                .unimplemented, "overlay networks do not support --config-from: give the subnet and the options directly")
+        }
         if let driver = ipam?.driver, !["", "default"].contains(driver) {
             throw .remote(
                 .unimplemented,
@@ -72,6 +76,9 @@ extension NetworkCreateRequest {
         // At least the gateway, one node and one task.
         guard block.length <= 29, block.length >= 8 else {
             throw refusal("invalid subnet \(subnet): the prefix must have 8 to 29 bits")
+        }
+        guard block.base != 0 || (pool.range.nonEmpty ?? pool.gateway.nonEmpty) == nil else {
+            throw refusal("invalid subnet \(subnet): an ip-range or a gateway needs the subnet's address")
         }
         if let range = pool.range.nonEmpty {
             guard let part = IPv4Block(range) else { throw refusal("invalid ip-range \(range): invalid CIDR block notation") }

@@ -89,6 +89,7 @@ struct MembershipService: WireMembership.SimpleServiceProtocol {
         }
         return .with {
             $0.clusterID = cluster.id
+            $0.electionSeconds = cluster.electionSeconds ?? 0
             $0.dataKey = dataKeys.bytes
             $0.peerAuthority = Data(keys.trustedAuthorities.utf8)
             $0.peerCertificate = Data(credentials.certificatePEM.utf8)

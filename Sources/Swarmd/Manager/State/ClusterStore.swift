@@ -253,6 +253,7 @@ extension ClusterStore {
         if request.defaultAddressPool?.isEmpty == false {
             (cluster.defaultAddressPool, cluster.subnetSize) = (plan.defaultAddressPool, plan.subnetSize)
         }
+        cluster.hasHeartbeatPeriod = plan.hasHeartbeatPeriod ?? cluster.hasHeartbeatPeriod
         if request.dataPathPort ?? 0 != 0 { cluster.dataPathPort = plan.dataPathPort }
         guard cluster != current.value else { return }
         cluster.touch(now)

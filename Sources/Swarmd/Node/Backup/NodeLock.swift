@@ -5,7 +5,23 @@ import SwarmSecurity
 public final class NodeLock: Sendable {
     private let descriptor: CInt
 
-    private init(_ descriptor: CInt) { self.descriptor = descriptor }
+    private let path: String
+    private let identity: [Int]?
+
+    private init(_ descriptor: CInt, path: String) {
+        self.descriptor = descriptor
+        self.path = path
+        identity = Self.identity(of: path)
+    }
+
+    /// False if the file was deleted, replaced or overwritten, as by the restore of a copy of its folder.
+    var isIntact: Bool { Self.identity(of: path) == identity }
+
+    private static func identity(of path: String) -> [Int]? {
+        var file = stat()
+        guard stat(path, &file) == 0 else { return nil }
+        return [Int(truncatingIfNeeded: file.st_ino), file.st_ctim.tv_sec, file.st_ctim.tv_nsec]
+    }
 
     deinit { close(descriptor) }
 
@@ -18,7 +34,7 @@ public final class NodeLock: Sendable {
         let path = stateDirectory + "/lock"
         let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o600)
         guard descriptor >= 0 else { throw BackupError("opening \(path): \(String(cString: strerror(errno)))") }
-        let lock = NodeLock(descriptor)
+        let lock = NodeLock(descriptor, path: path)
         let end = ContinuousClock.now + limit
         while true {
             if flock(descriptor, LOCK_EX | LOCK_NB) == 0 { return lock }

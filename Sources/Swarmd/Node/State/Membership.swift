@@ -17,6 +17,9 @@ struct Membership: Codable, Sendable, Equatable {
     var interface: String?
     /// The backup from which the next start restores the swarm.
     var backup: String?
+    /// Copies of the swarm's settings, which the node needs before it reaches a leader.
+    var isFaithful: Bool?
+    var electionSeconds: UInt32?
 }
 
 extension Membership {

@@ -1,3 +1,4 @@
+import DockerAPI
 import FoundationEssentials
 import SwarmModel
 import SwarmSecurity
@@ -33,10 +34,21 @@ struct NodeFiles: Sendable {
     /// The node's private key for WireGuard.
     var tunnelKey: String { runDirectory + "/tunnel.key" }
 
-    private var membershipFile: String { stateDirectory + "/membership.json" }
+    /// The network namespace of the router behind `docker_gwbridge`.
+    var routerNamespace: String { runDirectory + "/gateway.net" }
+    static let membershipName = "membership.json"
+    private var membershipFile: String { stateDirectory + "/" + Self.membershipName }
+    /// The counterpart of the membership in Docker's own Swarm mode.
+    private var engineMembershipFile: String { stateDirectory + "/docker-state.json" }
 
     /// - Returns: nil if the node is in no swarm.
     func membership() throws -> Membership? {
+        guard !FileManager.default.fileExists(atPath: engineMembershipFile) else {
+            throw APIError(
+                500,
+                "\(stateDirectory) has the state of Docker's own Swarm mode, which swarmd cannot read: use it on a machine that was "
+                    + "created with --orchestrator engine, and delete it here")
+        }
         guard FileManager.default.fileExists(atPath: membershipFile) else { return nil }
         return try JSONDecoder().decode(Membership.self, from: Data(contentsOf: URL(filePath: membershipFile)))
     }
@@ -49,6 +61,7 @@ struct NodeFiles: Sendable {
     /// Removes all traces of a swarm.
     func eraseAll() throws {
         try remove(membershipFile)
+        try remove(engineMembershipFile)
         try unlinkCredentials()
         try eraseStore()
         try remove(credentials)

@@ -41,14 +41,14 @@ public struct NetworkAllocator {
     private var nodeAddresses: [IPv4Address] { nodes.compactMap { IPv4Address("\($0)") } }
 
     /// Returns a free subnet outside the host's networks. If they cover the pools, as a route to 10.0.0.0/8 does, the largest ones give way.
-    private func freeSubnet() -> IPv4Block? {
+    private func freeSubnet(length subnetLength: Int) -> IPv4Block? {
         let pools = cluster.defaultAddressPool.compactMap { IPv4Block($0) }
         let taken =
             networks.flatMap(\.subnets).compactMap { IPv4Block($0.block) }
             + nodeAddresses.map { IPv4Block(containing: $0, length: 32) }
         return Set(host.map(\.length) + [32]).sorted().lazy.compactMap { length in
             SubnetAllocator.next(
-                from: pools, length: Int(cluster.subnetSize), avoiding: taken + host.filter { $0.length >= length })
+                from: pools, length: subnetLength, avoiding: taken + host.filter { $0.length >= length })
         }.first
     }
 
@@ -77,7 +77,9 @@ public struct NetworkAllocator {
     private func subnet(_ spec: NetworkSpec) throws(APIError) -> Network.Subnet {
         let config = spec.ipam?.configs?.first
         let block: IPv4Block
-        if let text = config?.subnet {
+        // A subnet such as 0.0.0.0/26 stands for any of that size.
+        let size = config?.subnet.flatMap { IPv4Block($0) }.flatMap { $0.base == 0 ? $0.length : nil }
+        if let text = config?.subnet, size == nil {
             guard let wanted = IPv4Block(text) else { throw .remote(.invalidArgument, "invalid subnet: \(text)") }
             for network in networks {
                 for taken in network.subnets where IPv4Block(taken.block)?.overlaps(wanted) ?? false {
@@ -99,7 +101,7 @@ public struct NetworkAllocator {
             }
             block = wanted
         } else {
-            guard let free = freeSubnet() else {
+            guard let free = freeSubnet(length: size ?? Int(cluster.subnetSize)) else {
                 throw .remote(
                     .failedPrecondition,
                     "could not find an available, non-overlapping IPv4 address pool among the defaults to assign to the network")

@@ -20,6 +20,9 @@ struct Plan {
     private(set) var wakeTime: Timestamp?
     /// True if the service itself can be deleted.
     var isDeleted = false
+    var isFaithful = false
+    /// The kindnesses that the changes rely on.
+    var kindnesses: Set<Kindness> = []
 
     init(_ service: Service, tasks: [TaskRecord], nodes: [String: Node], now: Timestamp, makeID: @escaping () -> String) {
         self.service = service
@@ -273,7 +276,8 @@ extension Plan {
             && requirements.constraintsAllow(node)
         {
             let members = present[.node(node.id)] ?? []
-            guard !members.contains(where: { $0.jobIteration == service.jobIteration }) else { continue }
+            // Docker forgets the tasks that it has given up, so it repeats a failed one whatever the restart policy says.
+            guard !members.contains(where: { !isEarlierIteration($0) && (!isFaithful || isWanted($0)) }) else { continue }
             create(.node(node.id), desired: targetState)
         }
     }

@@ -54,18 +54,24 @@ extension Plan {
                 let hasSubstitute = members.contains {
                     $0.id != task.id && $0.status.state == .running && isWanted($0) && !needsReplacement($0)
                 }
-                if task.status.state == .running, mayMove, startsFirst, !hasStopped(task), !hasSubstitute, mayRestart(task) {
+                if !isFaithful, task.status.state == .running, mayMove, startsFirst, !hasStopped(task), !hasSubstitute,
+                    mayRestart(task)
+                {
                     // With `start-first`, the task runs until its replacement does (`stopReplacedTasks`), so draining a node
                     // causes no downtime. During an update, the slot's old task may serve as the replacement.
-                    if newer.isEmpty { create(slot, desired: targetState) }
+                    if newer.isEmpty {
+                        create(slot, desired: targetState)
+                        kindnesses.insert(.drainWithoutOutage)
+                    }
                     continue
                 }
                 advance(task.id, .shutdown)
                 guard newer.isEmpty, hasEnded || mayMove, mayRestart(task) else { continue }
                 // A global service gets its task again when the node accepts one.
                 if !isJob, case .node(let id) = slot, nodes[id]?.isPaused == true { continue }
-                // Only failed tasks are restarted with a delay.
-                let start = now + (hasEnded ? restartDelay(of: task) : .zero)
+                // Docker also delays the replacement of a task whose node is lost.
+                let isDrained = task.nodeID.flatMap { nodes[$0] }?.spec.availability == Availability.drain.rawValue
+                let start = now + (hasEnded || isFaithful && !isDrained ? restartDelay(of: task) : .zero)
                 create(slot, desired: .ready, startsAfter: start)
             }
         }

@@ -181,6 +181,9 @@ public nonisolated struct WireJoinResponse: Sendable {
   /// empty if autolock is off
   public var unlockKey: Data = Data()
 
+  /// as in DesiredNodeState
+  public var electionSeconds: UInt32 = 0
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -702,6 +705,15 @@ public nonisolated struct WireDesiredNodeState: Sendable {
 
   /// PEM: the certificates to trust
   public var rootCertificate: Data = Data()
+
+  /// true if the swarm fails where Docker's Swarm mode fails
+  public var faithful: Bool = false
+
+  /// the store's election timeout; 0 for swarmd's own
+  public var electionSeconds: UInt32 = 0
+
+  /// true if the node is paused or drained
+  public var unavailable: Bool = false
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1597,7 +1609,7 @@ nonisolated extension WireJoinRequest: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension WireJoinResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".JoinResponse"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}members\0\u{3}data_key\0\u{3}peer_authority\0\u{3}peer_certificate\0\u{3}peer_key\0\u{3}unlock_key\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}members\0\u{3}data_key\0\u{3}peer_authority\0\u{3}peer_certificate\0\u{3}peer_key\0\u{3}unlock_key\0\u{3}election_seconds\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1612,6 +1624,7 @@ nonisolated extension WireJoinResponse: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 5: try { try decoder.decodeSingularBytesField(value: &self.peerCertificate) }()
       case 6: try { try decoder.decodeSingularBytesField(value: &self.peerKey) }()
       case 7: try { try decoder.decodeSingularBytesField(value: &self.unlockKey) }()
+      case 8: try { try decoder.decodeSingularUInt32Field(value: &self.electionSeconds) }()
       default: break
       }
     }
@@ -1639,6 +1652,9 @@ nonisolated extension WireJoinResponse: SwiftProtobuf.Message, SwiftProtobuf._Me
     if !self.unlockKey.isEmpty {
       try visitor.visitSingularBytesField(value: self.unlockKey, fieldNumber: 7)
     }
+    if self.electionSeconds != 0 {
+      try visitor.visitSingularUInt32Field(value: self.electionSeconds, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1650,6 +1666,7 @@ nonisolated extension WireJoinResponse: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.peerCertificate != rhs.peerCertificate {return false}
     if lhs.peerKey != rhs.peerKey {return false}
     if lhs.unlockKey != rhs.unlockKey {return false}
+    if lhs.electionSeconds != rhs.electionSeconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2460,7 +2477,7 @@ nonisolated extension WireNodeDescription.TLSInfo: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".DesiredNodeState"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}role\0\u{1}renew\0\u{1}managers\0\u{3}root_certificate\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}role\0\u{1}renew\0\u{1}managers\0\u{3}root_certificate\0\u{1}faithful\0\u{3}election_seconds\0\u{1}unavailable\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2472,6 +2489,9 @@ nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf
       case 2: try { try decoder.decodeSingularBoolField(value: &self.renew) }()
       case 3: try { try decoder.decodeRepeatedMessageField(value: &self.managers) }()
       case 4: try { try decoder.decodeSingularBytesField(value: &self.rootCertificate) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.faithful) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.electionSeconds) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.unavailable) }()
       default: break
       }
     }
@@ -2490,6 +2510,15 @@ nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf
     if !self.rootCertificate.isEmpty {
       try visitor.visitSingularBytesField(value: self.rootCertificate, fieldNumber: 4)
     }
+    if self.faithful != false {
+      try visitor.visitSingularBoolField(value: self.faithful, fieldNumber: 5)
+    }
+    if self.electionSeconds != 0 {
+      try visitor.visitSingularUInt32Field(value: self.electionSeconds, fieldNumber: 6)
+    }
+    if self.unavailable != false {
+      try visitor.visitSingularBoolField(value: self.unavailable, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2498,6 +2527,9 @@ nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf
     if lhs.renew != rhs.renew {return false}
     if lhs.managers != rhs.managers {return false}
     if lhs.rootCertificate != rhs.rootCertificate {return false}
+    if lhs.faithful != rhs.faithful {return false}
+    if lhs.electionSeconds != rhs.electionSeconds {return false}
+    if lhs.unavailable != rhs.unavailable {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -10,6 +10,11 @@ public struct DesiredNodeState: Sendable, Equatable {
     public var managers: [String: String]
     /// The root certificates to trust, PEM.
     public var roots: String
+    public var isFaithful = false
+    /// The store's election timeout; nil for swarmd's own.
+    public var electionSeconds: UInt32?
+    /// True if the node is paused or drained.
+    public var isUnavailable = false
 
     public init(role: NodeRole, renewsCertificate: Bool, managers: [String: String], roots: String) {
         self.role = role
@@ -25,6 +30,8 @@ public struct DesiredNodeState: Sendable, Equatable {
         }
         self.role = role
         renewsCertificate = wire.renew
+        (isFaithful, isUnavailable) = (wire.faithful, wire.unavailable)
+        electionSeconds = wire.electionSeconds == 0 ? nil : wire.electionSeconds
         managers = Dictionary(wire.managers.map { ($0.nodeID, $0.address) }) { first, _ in first }
         self.roots = roots
     }
@@ -33,6 +40,7 @@ public struct DesiredNodeState: Sendable, Equatable {
         .with { wire in
             wire.role = role.rawValue
             wire.renew = renewsCertificate
+            (wire.faithful, wire.unavailable, wire.electionSeconds) = (isFaithful, isUnavailable, electionSeconds ?? 0)
             wire.managers = managers.sorted { $0.key < $1.key }.map { id, address in
                 .with {
                     $0.nodeID = id

@@ -53,7 +53,7 @@ package enum FileSystem {
     }
 
     /// Renames a file within a folder, durably.
-    static func move(_ path: String, to target: String) throws {
+    package static func move(_ path: String, to target: String) throws {
         guard rename(path, target) == 0 else { throw failure("replace", target) }
         try synchronizeFolder(of: target)
     }

@@ -62,6 +62,8 @@ public struct EtcdConfiguration: Sendable {
     public var clusterToken: String
     /// Provides the heartbeat interval and the election timeout, with a resolution of one millisecond.
     public var timeouts = Timeouts.ofThisHost
+    /// True if this is expected to be the only member, which then need not wait for the election timeout.
+    public var isAlone = false
     /// Maximum size of the database in bytes.
     public var quota = 1 << 30
     /// The minimum number of changes retained for watches, unless they are large: see `StoreUpkeep`.

@@ -45,6 +45,8 @@ public actor EtcdProcess {
     private let log: EtcdLog
     private var state = State.idle
     private var wasReady = false
+    /// True while the only member starts.
+    private var awaitsElection = false
     private var flags = EtcdFlags.experimental
     /// The trusted authorities that etcd has read.
     private var authorities: Data?
@@ -96,7 +98,7 @@ public actor EtcdProcess {
         if case .join = configuration.start {
             Task(executorPreference: Task.executor) { try await self.repeatLostRegistration() }
         }
-        if isFirst { Task(executorPreference: Task.executor) { try await self.holdFirstElection() } }
+        if isFirst || configuration.isAlone { startElection() }
         let upkeep = StoreUpkeep(members: EtcdMembers(connection), quota: configuration.quota, logger: logger)
         self.upkeep = Task(executorPreference: Task.executor) { await upkeep.run() }
     }
@@ -110,7 +112,7 @@ public actor EtcdProcess {
         while true {
             do {
                 let status = try await EtcdMembers(connection).status(within: min(configuration.timeouts.connection, end - .now))
-                wasReady = true
+                (wasReady, awaitsElection) = (true, false)
                 crash = nil
                 return status
             } catch is CancellationError {
@@ -157,10 +159,12 @@ public actor EtcdProcess {
     /// - Throws: like `waitUntilReady`.
     public func reloadAuthorities(within limit: Duration) async throws {
         guard case .running(let child?, _) = state, authorities != trustedAuthorities else { return }
+        let isAlone = (try? await EtcdMembers(connection).members(within: configuration.timeouts.election))?.count == 1
         await handOverLeadership()
         replaced = child.id
         child.send(signal: SIGKILL)
         _ = await child.waitForExit()
+        if isAlone { startElection() }
         try await waitUntilReady(within: limit)
     }
 
@@ -185,9 +189,14 @@ public actor EtcdProcess {
         }
     }
 
+    private func startElection() {
+        awaitsElection = true
+        Task(executorPreference: Task.executor) { try await self.holdFirstElection() }
+    }
+
     private func holdFirstElection() async throws {
         let election = FirstElection(socket: configuration.peerSocket, group: group)
-        while !wasReady, case .running = state {
+        while awaitsElection, case .running = state {
             do {
                 try await election.begin()
                 // etcd ignores the message until it has applied its initial configuration.

@@ -1,7 +1,7 @@
 import DockerAPIClient
 import NIOCore
 
-/// The election of the only member of a new cluster.
+/// The election of the only member of a cluster, after its start.
 ///
 /// etcd would wait for up to the election timeout, because there could be other members. It campaigns at once when it receives the message
 /// with which a leader hands over to its successor.

@@ -7,7 +7,8 @@ struct EngineFilterTests {
         "-A INPUT -j SWARMD-INPUT", "-A SWARMD -o swb-+ -j ACCEPT",
         "-A SWARMD -i swb-+ -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT",
         "-A SWARMD-INPUT -i swb-+ -p udp -m udp --dport 253 -j ACCEPT",
-        "-A SWARMD-INPUT -i swb-+ -p tcp -m tcp --dport 253 -j ACCEPT",
+        "-A SWARMD-INPUT -i swb-+ -p tcp -m tcp --dport 253 -j ACCEPT", "-A OUTPUT -j SWARMD-OUTPUT",
+        "-A SWARMD-OUTPUT -o swg-overlay -j ACCEPT", "-A SWARMD-OUTPUT -o swb-+ -m conntrack --ctstate UNTRACKED -j ACCEPT",
     ]
 
     private static func repair(forward targets: [String], _ others: [String] = []) -> [String] {

@@ -17,7 +17,10 @@ final class WorkerFixture: Sendable {
     private let current = Mutex<(worker: Worker, task: Task<Void, Never>)?>(nil)
     private let clock = Mutex(Int64(1_800_000_000_000_000_000))
 
-    init(networks: any DataPlane = NoDataPlane()) throws {
+    private let engineVersion: String?
+
+    init(networks: any DataPlane = NoDataPlane(), engineVersion: String? = nil) throws {
+        self.engineVersion = engineVersion
         self.networks = networks
         folder = "/tmp/swarm-agent-\(UInt32.random(in: 0...UInt32.max))"
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
@@ -28,9 +31,9 @@ final class WorkerFixture: Sendable {
 
     /// Runs `body` with a running engine and worker.
     static func with(
-        networks: any DataPlane = NoDataPlane(), _ body: (WorkerFixture) async throws -> Void
+        networks: any DataPlane = NoDataPlane(), engineVersion: String? = nil, _ body: (WorkerFixture) async throws -> Void
     ) async throws {
-        let fixture = try WorkerFixture(networks: networks)
+        let fixture = try WorkerFixture(networks: networks, engineVersion: engineVersion)
         try await fixture.engine.start()
         fixture.start()
         do {
@@ -56,9 +59,10 @@ final class WorkerFixture: Sendable {
             configuration, networks: networks, group: .singletonMultiThreadedEventLoopGroup,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
             now: { [weak self] in self?.now() ?? Timestamp(nanoseconds: 0) }
-        ) {
+        ) { [engineVersion] in
             SwarmNode.Description(
-                hostname: "host-1", platform: SwarmNode.Platform(architecture: "x86_64", os: "linux"))
+                hostname: "host-1", platform: SwarmNode.Platform(architecture: "x86_64", os: "linux"),
+                engine: engineVersion.map { SwarmNode.Engine(version: $0) })
         }
         let task = Task { await worker.run() }
         current.withLock { $0 = (worker, task) }

@@ -33,6 +33,7 @@ actor FakeBackend: SwarmBackend, SwarmControl {
         if let refusal { throw refusal }
     }
 
+    func engineChanged(isRunning: Bool) { calls.append("engine \(isRunning)") }
     func availability() -> String { state }
     func information() -> SwarmInfo { swarmInfo }
     func initialize(_ request: SwarmInitRequest) throws -> String {

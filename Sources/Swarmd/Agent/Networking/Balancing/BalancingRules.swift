@@ -42,9 +42,10 @@ struct BalancingRules: Sendable, Equatable {
             for address in addresses { taken.elements.insert("\(address) . \(word: port.transport.rawValue) . \(port.number)") }
         }
         table.sets = [virtual, balanced, published, unready, taken] + input.sets
+        if input.isFaithful { table.sets.append(NamedSet("hidden", type: "ipv4_addr", elements: input.hidden.map { "\($0)" })) }
         table.chains =
             destinations + Self.translation(input) + Self.isolation + Self.early(input)
-            + Self.encryption(input)
+            + Self.encryption(input) + [Self.direct(input)]
     }
 
     /// Balances a service's virtual address over its ready tasks. Without any, connections are refused.
@@ -100,12 +101,16 @@ extension BalancingRules {
         ]
         if let ingress = input.ingress {
             let bridge: FilterText = "ct status dnat oifname \(ingress.quoted)"
+            let accept: FilterText =
+                input.isFaithful
+                ? "accept"
+                : #"counter accept comment "more forgiving than Docker: a task saw the address of its client. Docker shows one of the ingress network""#
             sources += [
                 // Keep the client's address if replies pass this node anyway: for its own tasks, and for remote tasks whose
                 // replies `ReturnRules` sends back. Exceptions are this node's loopback address, which cannot be replied to, and
                 // clients in overlay networks, which have shorter paths. SCTP replies from the address nearest to the client,
                 // whichever one the client used.
-                "\(bridge) meta l4proto != sctp ip daddr @reachable ip saddr != @subnets fib saddr type != local accept",
+                "\(bridge) meta l4proto != sctp ip daddr @reachable ip saddr != @subnets fib saddr type != local \(accept)",
                 "\(bridge) snat ip to \(ingress.address)",
             ]
         }
@@ -113,7 +118,8 @@ extension BalancingRules {
         // belongs to this node, but is valid only within its own network.
         let ports: [FilterText] = [
             "ip daddr . meta l4proto . th dport @taken accept",
-            "fib daddr type local meta l4proto . th dport vmap @published",
+            // A connection over IPv6, which curl tries first for localhost, would use up a task's turn.
+            "meta nfproto ipv4 fib daddr type local meta l4proto . th dport vmap @published",
         ]
         return [
             Chain(
@@ -171,6 +177,20 @@ extension BalancingRules {
         // A container whose packets return to its own network has no shorter path.
         Chain("redirects", hook: "filter hook output priority filter - 1", rules: ["oifname \(ours) icmp type redirect drop"]),
     ]
+
+    /// Judges connections from programs on the node to overlay addresses. Docker's nodes have no route to those.
+    ///
+    /// The comments of counters stand for a `Kindness`.
+    static func direct(_ input: RuleInput) -> Chain {
+        let rules: [FilterText] =
+            input.isFaithful
+            // swarmd forwards DNS queries to containers.
+            ? ["meta l4proto { tcp, udp } th dport 53 accept", "ct state new ct original ip daddr @hidden goto refuse"]
+            : [
+                #"ct state new ct original ip daddr @virtual counter comment "more forgiving than Docker: a node reached the virtual address of a service. With Docker, only containers do""#
+            ]
+        return Chain("direct", hook: "filter hook output priority filter - 1", rules: rules)
+    }
 
     /// Drops forged packets, and exempts bulk traffic from connection tracking.
     ///

@@ -3,7 +3,7 @@
 /// They come after `DOCKER-USER`, which belongs to the user, and before the engine's own rules.
 struct EngineFilter {
     private static let bridges = "\(LinkPlan.bridgePrefix)+"
-    private static let (forward, input) = ("SWARMD", "SWARMD-INPUT")
+    private static let (forward, input, output) = ("SWARMD", "SWARMD-INPUT", "SWARMD-OUTPUT")
     private static let user = "DOCKER-USER"
     /// Engines before version 29 move their isolation to the top of `FORWARD` with each new network. Connections between the
     /// existing networks would stall until the next repair.
@@ -16,6 +16,11 @@ struct EngineFilter {
     ]
     /// No firewall that was written for Docker knows about `NameLayer`.
     private static let inputRules = ["udp", "tcp"].map { "-i \(bridges) -p \($0) -m \($0) --dport \(NameLayer.port) -j ACCEPT" }
+
+    /// `GatewayRules` sends copies of packets as if they were the node's own. The firewall judges them at `docker_gwbridge`.
+    private static let outputRules = [
+        "-o \(GatewayRules.overlayLink) -j ACCEPT", "-o \(bridges) -m conntrack --ctstate UNTRACKED -j ACCEPT",
+    ]
 
     /// The existing chains with their rules.
     private var chains: [String: [String]] = [:]
@@ -32,10 +37,14 @@ struct EngineFilter {
     /// The commands that add what is missing, and move what is in the wrong place.
     var repair: [String] {
         var commands = removalFromUserChain
-        for (chain, rules) in [(Self.forward, Self.forwardRules), (Self.input, Self.inputRules)] where chains[chain] != rules {
+        let own = [(Self.forward, Self.forwardRules), (Self.input, Self.inputRules), (Self.output, Self.outputRules)]
+        for (chain, rules) in own where chains[chain] != rules {
             commands += [":\(chain) - [0:0]"] + rules.map { "-A \(chain) \($0)" }
         }
-        if chains["INPUT"]?.contains("-j \(Self.input)") != true { commands.append("-I INPUT 1 -j \(Self.input)") }
+        for (hook, chain) in [("INPUT", Self.input), ("OUTPUT", Self.output)] where chains[hook]?.contains("-j \(chain)") != true
+        {
+            commands.append("-I \(hook) 1 -j \(chain)")
+        }
         commands += jump(in: "FORWARD", within: placesInForward)
         if chains[Self.isolation] != nil { commands += jump(in: Self.isolation, within: 0...0) }
         return commands
@@ -44,7 +53,7 @@ struct EngineFilter {
     /// The commands that remove all rules and chains of swarmd.
     var removal: [String] {
         removalFromUserChain
-            + [Self.forward, Self.input].filter { chains[$0] != nil }.flatMap { own in
+            + [Self.forward, Self.input, Self.output].filter { chains[$0] != nil }.flatMap { own in
                 chains.keys.sorted().flatMap { deletions(of: "-j \(own)", in: $0) } + ["-F \(own)", "-X \(own)"]
             }
     }

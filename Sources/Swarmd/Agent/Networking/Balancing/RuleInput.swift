@@ -22,7 +22,7 @@ struct RuleInput: Sendable {
         var subnet: IPv4Block
         /// Sorted by ID.
         var services: [Service]
-        /// Addresses of this node's tasks, ready or not, whose replies pass this node.
+        /// Addresses of this node's tasks, ready or not, that see client addresses because their replies pass this node.
         var local: [IPv4Address]
         /// Addresses of remote tasks that see client addresses.
         var transparent: [IPv4Address]
@@ -31,6 +31,7 @@ struct RuleInput: Sendable {
     }
 
     let nodeID: String
+    let isFaithful: Bool
     var networks: [Network] = []
     /// Underlay addresses of the other nodes.
     private var peers: Set<IPAddress> = []
@@ -39,10 +40,14 @@ struct RuleInput: Sendable {
     private var connected: Set<IPv4Address> = []
     /// Addresses of all tasks in the ingress network.
     private var exposed: [IPv4Address] = []
+    /// In a faithful swarm, the addresses that programs on the node cannot reach: all but those that the engine's proxy may need.
+    private(set) var hidden: [IPv4Address] = []
 
     /// Skips networks with invalid addresses.
     init(_ networks: NodeNetworks, nodeID: String) {
         self.nodeID = nodeID
+        isFaithful = networks.isFaithful == true
+        if isFaithful { hidden = Self.hidden(in: networks, from: nodeID) }
         let services = Dictionary(grouping: networks.services.values, by: \.networkID)
         let endpoints = Dictionary(grouping: networks.endpoints.values, by: \.networkID)
         for network in networks.networks.values.sorted(by: { $0.id < $1.id }) {
@@ -56,7 +61,8 @@ struct RuleInput: Sendable {
                 if network.isIngress { exposed.append(address) }
                 if endpoint.isReady { ready[endpoint.serviceID, default: []].append(address) }
                 if endpoint.nodeID == nodeID {
-                    if endpoint.hasLocalNetworks != true { local.append(address) }
+                    let seesClients = !isFaithful || keeping.contains(endpoint.serviceID)
+                    if endpoint.hasLocalNetworks != true, seesClients { local.append(address) }
                 } else if keeping.contains(endpoint.serviceID) {
                     transparent.append(address)
                 }
@@ -84,6 +90,15 @@ struct RuleInput: Sendable {
         let free = Set(
             own.filter { networks.networks[$0.networkID]?.isInternal == false || $0.hasLocalExit == true }.map(\.owner))
         connected = Set(own.filter { free.contains($0.owner) }.compactMap(Self.address))
+    }
+
+    private static func hidden(in networks: NodeNetworks, from nodeID: String) -> [IPv4Address] {
+        let withHostPorts = Set(networks.services.values.filter { $0.ports.contains { $0.publishMode == "host" } }.map(\.id))
+        let endpoints = networks.endpoints.values.filter {
+            !$0.isIdle && ($0.nodeID != nodeID || !$0.serviceID.isEmpty && !withHostPorts.contains($0.serviceID))
+        }
+        return endpoints.compactMap(address)
+            + networks.services.values.compactMap { $0.virtualIP.flatMap(IPv4Address.init(cidr:)) }
     }
 
     private static func address(of endpoint: EndpointAssignment) -> IPv4Address? {

@@ -1,7 +1,9 @@
 import IPAddresses
+import Logging
 import NIOCore
 import NameService
 import SwarmModel
+import Synchronization
 
 /// Serves DNS on this node's address in each overlay network.
 actor NameLayer: NetworkLayer {
@@ -13,14 +15,19 @@ actor NameLayer: NetworkLayer {
     private let server: NameServer
     private let path: String
     private let engineServers: @Sendable () -> [String]
+    private let logger: Logger?
+    private let hasLoggedKindness = Atomic(false)
     private var table: NameTable?
     private var own: Set<IPv4Address> = []
 
     /// - Parameters:
     ///   - path: the file that lists the host's DNS servers.
     ///   - engineServers: returns those of the engine's option `dns`, which replace the host's.
-    init(nodeID: String, server: NameServer, path: String = "/etc/resolv.conf", engineServers: @escaping @Sendable () -> [String])
-    {
+    init(
+        nodeID: String, server: NameServer, path: String = "/etc/resolv.conf", logger: Logger? = nil,
+        engineServers: @escaping @Sendable () -> [String]
+    ) {
+        self.logger = logger
         self.nodeID = nodeID
         self.server = server
         self.path = path
@@ -31,7 +38,8 @@ actor NameLayer: NetworkLayer {
     func apply(_ networks: NodeNetworks) async {
         own = Set(networks.networks.values.compactMap { IPv4Address(cidr: $0.address) })
         let listening = networks.networks.values.filter { !$0.isIngress }.compactMap { IPv4Address(cidr: $0.address) }
-        let table = NameTable(networks, nodeID: nodeID, upstreams: upstreams())
+        var table = NameTable(networks, nodeID: nodeID, upstreams: upstreams())
+        table.onKindness = { self.logKindness() }
         self.table = table
         server.use(table)
         await server.listen(on: Set(listening))
@@ -44,6 +52,11 @@ actor NameLayer: NetworkLayer {
     }
 
     func removeAll() async { await server.stop() }
+
+    /// Logs only the first answer, because a client may ask many times a second.
+    private nonisolated func logKindness() {
+        if !hasLoggedKindness.exchange(true, ordering: .relaxed) { logger?.notice("\(Kindness.nameWithoutTask)") }
+    }
 
     private func upstreams() -> [SocketAddress] {
         ResolverFile.servers(at: engineServers(), except: own).nonEmpty ?? ResolverFile.servers(path: path, except: own)

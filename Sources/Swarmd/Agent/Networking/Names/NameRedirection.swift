@@ -44,7 +44,8 @@ public struct NameRedirection: Sendable, Equatable {
     /// at which tasks do not reach each other.
     init?(namespace: String, task: TaskRecord, endpoints: [ContainerEndpoint]) {
         guard let resolver = endpoints.lazy.compactMap(\.resolver).first, endpoints.contains(where: { $0.resolver == nil }),
-            !task.hasLocalNetworks, task.spec.predefinedNetwork == nil
+            !task.hasLocalNetworks, task.spec.predefinedNetwork == nil,
+            Nameservers(task.spec.container?.dns?.nameservers).fallbacks.isEmpty
         else { return nil }
         self.namespace = namespace
         bypassesEngine = true

@@ -12,9 +12,15 @@ import SwarmModel
 public struct NameTable: NameSource {
     /// Seconds. Short, because tasks come and go.
     public static let timeToLive: UInt32 = 2
+    /// Docker's. A proxy that obeys it keeps the addresses of tasks that are gone.
+    private static let faithfulTimeToLive: UInt32 = 600
 
     /// DNS servers for other names, unless the task has its own.
     public var upstreams: [SocketAddress]
+    /// Called for each answer that relies on `Kindness.nameWithoutTask`.
+    var onKindness: @Sendable () -> Void = {}
+    private let isFaithful: Bool
+    private var timeToLive: UInt32 { isFaithful ? Self.faithfulTimeToLive : Self.timeToLive }
     private var zones: [NameZone] = []
     private var clients: [IPv4Address: Client] = [:]
 
@@ -31,6 +37,7 @@ public struct NameTable: NameSource {
     /// - Parameter upstreams: DNS servers for other names.
     public init(_ networks: NodeNetworks, nodeID: String, upstreams: [SocketAddress] = []) {
         self.upstreams = upstreams
+        isFaithful = networks.isFaithful == true
         var indices: [String: Int] = [:]
         // The order in which Docker searches the networks of a container.
         let ordered = networks.networks.values.sorted { $0.isInternal == $1.isInternal ? $0.name < $1.name : $1.isInternal }
@@ -53,7 +60,9 @@ public struct NameTable: NameSource {
             let isInternal = endpoints.allSatisfy {
                 networks.networks[$0.networkID]?.isInternal == true && $0.hasLocalNetworks != true
             }
-            let servers = (endpoints.lazy.compactMap(\.nameservers).first ?? []).compactMap(ResolverFile.server)
+            let chosen = Nameservers(endpoints.lazy.compactMap(\.nameservers).first)
+            let forwarded = chosen.forwarded.compactMap(ResolverFile.server)
+            let servers = chosen.fallbacks.isEmpty ? forwarded.nonEmpty : forwarded
             let all = endpoints.compactMap { indices[$0.networkID] }.sorted()
             let links = Self.links(of: endpoints, in: networks)
             for endpoint in endpoints {
@@ -63,7 +72,7 @@ public struct NameTable: NameSource {
                 else { continue }
                 let engine = endpoint.relaysToEngine == true ? EngineResolver.relay(at: address) : nil
                 clients[address] = Client(
-                    zones: all, isInternal: isInternal, upstreams: engine.map { [$0] } ?? servers.nonEmpty,
+                    zones: all, isInternal: isInternal, upstreams: engine.map { [$0] } ?? servers,
                     links: links)
             }
         }
@@ -102,7 +111,7 @@ public struct NameTable: NameSource {
         // The name exists. Without records of these types, clients use its IPv4 address.
         guard question.type == .a || question.type == .any else { return .records([]) }
         addresses.shuffle(using: &random)
-        return .records(addresses.map { Record(question.name, .a($0), timeToLive: Self.timeToLive) })
+        return .records(addresses.map { Record(question.name, .a($0), timeToLive: timeToLive) })
     }
 
     private static let ownTypes: [RecordType] = [.a, .aaaa, .mx, .any]
@@ -111,7 +120,7 @@ public struct NameTable: NameSource {
 
     /// Returns the addresses from the first network that has ready ones, an empty array if the name exists without addresses, or nil.
     ///
-    /// A service without ready tasks keeps its virtual address, unless another service has the same name.
+    /// A service without ready tasks keeps its virtual address, unless another service has the same name or the swarm is faithful.
     private func find(_ key: String, _ client: Client) -> [IPv4Address]? {
         var idle: [IPv4Address]?
         for isQualified in [false, true] {
@@ -123,6 +132,9 @@ public struct NameTable: NameSource {
                 if idle?.isEmpty != false { idle = zones[index].virtualIP(of: name).map { [$0] } ?? [] }
             }
         }
+        guard idle?.isEmpty == false else { return idle }
+        if isFaithful { return [] }
+        onKindness()
         return idle
     }
 
@@ -133,7 +145,7 @@ public struct NameTable: NameSource {
         guard question.type == .ptr || question.type == .any,
             let name = DomainName("\(owner).\(zones[index].name)") ?? DomainName(owner)
         else { return .records([]) }
-        return .records([Record(question.name, .ptr(name), timeToLive: Self.timeToLive)])
+        return .records([Record(question.name, .ptr(name), timeToLive: timeToLive)])
     }
 }
 

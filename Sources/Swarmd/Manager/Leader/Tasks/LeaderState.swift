@@ -42,6 +42,7 @@ struct LeaderState {
         guard state.revision >= writtenRevision else { return }
         appliedRevision = state.revision
         orchestrator.history = Int(state.cluster?.spec.orchestration?.taskHistoryRetentionLimit ?? 5)
+        orchestrator.isFaithful = state.cluster?.isFaithful == true
         // A network or service that becomes unreadable stays as it was: its tasks run on, and keep their addresses.
         func isGone(_ key: String) -> Bool { state.unreadable[key] == nil }
         // Networks first, because nodes and services refer to them.
@@ -141,6 +142,12 @@ struct LeaderState {
         let reports = reported.subtracting(changed).sorted().compactMap { tasks[$0].map(Change.update) }
         reported = []
         return reports + decisions
+    }
+
+    /// Returns the kindnesses that decisions have relied on since the last call.
+    mutating func takeKindnesses() -> Set<Kindness> {
+        defer { orchestrator.kindnesses = [] }
+        return orchestrator.kindnesses
     }
 
     /// Records the versions that a transaction has written.

@@ -37,6 +37,7 @@ struct NetworkChangeLog {
         var underlay: String
         var tunnelKey: String?
         var isReady: Bool
+        var isSilent: Bool
         var facts: NodeFacts
     }
 
@@ -66,7 +67,8 @@ struct NetworkChangeLog {
         guard task.status.state >= .assigned, !task.status.state.isTerminal else { return remove(task) }
         let host = task.nodeID.flatMap { hosts[$0] }
         return task.networks.compactMap { attachment in
-            let value = EndpointAssignment(task, attachment, on: host?.facts, isNodeReady: host?.isReady ?? false)
+            let value = EndpointAssignment(
+                task, attachment, on: host?.facts, isNodeReady: host.map { $0.isReady && !$0.isSilent } ?? false)
             let isChanged = members[attachment.networkID, default: NetworkMembers()]
                 .set(\.endpoints, task.id, to: value, .endpoint(task.id), &number)
             return isChanged ? attachment.networkID : nil
@@ -105,7 +107,7 @@ struct NetworkChangeLog {
         for (id, node) in state.nodes {
             let host = Host(
                 underlay: node.value.underlay, tunnelKey: node.value.tunnelKey, isReady: node.value.state == .ready,
-                facts: NodeFacts(node.value))
+                isSilent: node.value.isSilent == true, facts: NodeFacts(node.value))
             if hosts.updateValue(host, forKey: id) != host { changed.append(id) }
         }
         for id in changed {

@@ -1,0 +1,159 @@
+import Processes
+import TestRequirements
+import Testing
+
+/// Failures of Docker's Swarm mode that a faithful swarm has, too, and the traces that other swarms leave instead.
+@Suite(.needsHosts, .serialized)
+struct NodesFaithfulTests {
+    private static let slowStart = "--health-cmd false --health-start-period 1h"
+    private static let stack = """
+        echo '{"version": "3.9", "services": {"app": {"image": "busybox", "command": "sleep 1d", "deploy": {"endpoint_mode": "dnsrr"}}}}' \
+            | docker stack deploy -d -c - s
+        """
+
+    /// Runs a task on the worker, whose replacement on the manager never becomes healthy, and drains the worker.
+    private func drain(_ cluster: Cluster) async throws {
+        try await cluster[2].sh("mkdir /tmp/state; touch /tmp/state/ready")
+        try await cluster[1].sh(
+            """
+            set -e; mkdir /tmp/state; docker node update --availability pause node-1
+            docker service create -q --name web --update-order start-first --mount type=bind,src=/tmp/state,dst=/state --stop-signal KILL \
+                --health-cmd 'test -e /state/ready' --health-interval 1s --health-start-period 1h busybox sleep 1d
+            docker node update --availability active node-1; docker node update --availability drain node-2
+            """)
+        try await eventually("the replacement starts") { try await cluster.tasks("web").contains("web.1 node-1 Starting") }
+    }
+
+    @Test(arguments: Orchestrator.underTest)
+    func `a drain stops a task first, and a drained node starts no container in a swarm network`(_ orchestrator: Orchestrator)
+        async throws
+    {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1, isFaithful: true)
+        try await drain(cluster)
+        #expect(try await cluster[2].sh("docker ps -q") == "")
+        try await cluster[1].sh("docker network create -d overlay --attachable open")
+        #expect(
+            try await cluster[2].attempt("docker run --network open busybox true").errorText.contains("context deadline exceeded")
+        )
+    }
+
+    @Test(arguments: Orchestrator.underTest)
+    func `a proxy does not start before its upstream is ready`(_ orchestrator: Orchestrator) async throws {
+        let node = try await Cluster(orchestrator, managers: 1, isFaithful: true)[1]
+        try await node.sh(
+            """
+            set -e; docker network create -d overlay open; docker service create -d --name api --network open \(Self.slowStart) whoami
+            echo 'server { listen 80; location / { proxy_pass http://api:80; } }' | docker config create px -
+            docker service create -d --name proxy --network open --restart-condition none \
+                --config src=px,target=/etc/nginx/conf.d/default.conf nginx
+            """)
+        try await eventually("the proxy fails") {
+            try await node.sh("docker logs $(docker ps -aq -f name=proxy) 2>&1").contains(#"host not found in upstream "api""#)
+        }
+    }
+
+    @Test(arguments: Orchestrator.underTest)
+    func `a stack cannot be deployed until its former network is gone`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, isFaithful: true)
+        let node = cluster[1]
+        try await node.sh(Self.stack)
+        try await cluster.running(1, of: "s_app")
+        let again = try await node.attempt("docker stack rm s; \(Self.stack)")
+        #expect(again.errorText.contains("network s_default not found"), "\(again.errorText)")
+        #expect(try await node.attempt("docker network create -d overlay s_default").errorText.contains("already exists"))
+        try await eventually("the network is gone") { try await !node.attempt("docker network inspect s_default").succeeded }
+        try await node.sh(Self.stack)
+    }
+
+    @Test(arguments: Orchestrator.underTest, ["systemctl stop docker docker.socket", "docker swarm leave --force"])
+    func `two of three managers take the quorum with them`(_ orchestrator: Orchestrator, command: String) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 3, isFaithful: true)
+        try await cluster[2].sh(command)
+        try await eventually("the manager is unreachable") { try await cluster.nodes()[1].hasSuffix("Unreachable") }
+        try await cluster[3].sh(command)
+        #expect(try await !cluster[1].attempt("echo x | timeout 8 /usr/bin/docker config create c -").succeeded)
+        try await eventually("there is no leader") {
+            try await cluster[1].attempt("docker node ls").errorText.contains("not have a leader")
+        }
+        guard command.hasPrefix("systemctl") else { return }
+        try await cluster[3].sh("systemctl start docker")
+        try await eventually("the quorum is back") { try await cluster.leader(at: cluster[3]) != nil }
+    }
+
+    @Test(arguments: Orchestrator.underTest)
+    func `a lost node and a stopped leader are replaced after Docker's times`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 3, isFaithful: true)
+        try await cluster[1].sh("docker service create -q --name web --mode global whoami")
+        var start = ContinuousClock.now
+        try await cluster.powerOff([cluster[3]])
+        try await eventually("the node is down") { try await cluster.nodes()[2].contains("Down") }
+        // Only lower limits, which a busy host cannot break.
+        #expect(.now - start > .seconds(8))
+        try await eventually("its task still shows as running") {
+            try await cluster.tasks("web", filter: "desired-state=shutdown").contains { $0.hasSuffix("node-3 Running") }
+        }
+        try await cluster.powerOn([cluster[3]])
+        try await eventually("the node is back") { try await cluster.nodes()[2].hasPrefix("node-3 Ready Active Reachable") }
+
+        let leader = try await cluster.leader(at: cluster[1])
+        let others = cluster.hosts.filter { $0.name != leader }
+        start = .now
+        try await #require(cluster.hosts.first { $0.name == leader }).sh("systemctl stop docker docker.socket")
+        try await eventually("another manager leads", within: .seconds(90)) {
+            others.map(\.name).contains(try await cluster.leader(at: others[0]) ?? "")
+        }
+        #expect(.now - start > .seconds(8))
+    }
+
+    // Docker's Swarm mode needs the module ip_vs for published ports and virtual addresses, which not every host has.
+    @Test(arguments: Orchestrator.swarmdOnly)
+    func `tasks do not see their clients, nodes do not reach tasks, and a lost leader's tasks get no connections`(
+        _ orchestrator: Orchestrator
+    ) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1, isFaithful: true)
+        let worker = cluster[2]
+        try await cluster[1].sh(
+            "docker network create -d overlay open; docker service create -q --name web --mode global --network open -p 8080:80 whoami"
+        )
+        let ask = Command("curl", ["-sm", "1", "--noproxy", "*", "http://\(worker.address):8080/"])
+        for _ in 1...2 { #expect(try await ask.output().contains("RemoteAddr: 10.0.0.")) }
+        let address = try await worker.sh("docker inspect -f '{{.NetworkSettings.Networks.open.IPAddress}}' $(docker ps -q)")
+        #expect(try await worker.attempt("curl -sm 3 \(address)").status == 7)
+        try await cluster.powerOff([cluster[1]])
+        try await eventually("both tasks in turn are the worker's") {
+            try await ask.run().succeeded ? try await ask.run().succeeded : false
+        }
+    }
+
+    @Test(arguments: Orchestrator.swarmdOnly)
+    func `a forgiving swarm leaves traces`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 2)
+        let (manager, worker, last) = (cluster[1], cluster[2], cluster[3])
+        try await manager.sh("docker node update --availability pause node-3")
+        #expect(try await !manager.hasBeenKind("more"))
+        try await drain(cluster)
+        #expect(try await worker.sh("docker ps -q") != "")
+        #expect(try await manager.hasBeenKind("drained node"))
+
+        try await manager.sh(Self.stack)
+        try await cluster.running(1, of: "s_app")
+        try await manager.sh("docker stack rm s; \(Self.stack)")
+        try await eventually("the new network is noted") { try await manager.hasBeenKind("created again") }
+
+        try await manager.sh(
+            "docker network create -d overlay --attachable open; docker service create -d --name api --network open \(Self.slowStart) whoami"
+        )
+        try await worker.sh("docker run --network open busybox nslookup -type=a api.")
+        for text in ["without a ready task", "paused or drained"] { #expect(try await worker.hasBeenKind(text), "\(text)") }
+
+        try await manager.sh("docker node promote node-2 node-3")
+        try await eventually("there are three managers") { try await cluster.nodes().count { $0.hasSuffix("Reachable") } == 2 }
+        try await last.sh("systemctl restart docker")
+        try await last.sh("docker swarm leave --force")
+        for text in ["kept its vote", "swarm leave --force"] { #expect(try await last.hasBeenKind(text), "\(text)") }
+        try await eventually("the manager is demoted") { try await manager.attempt("docker node demote node-2").succeeded }
+        try await eventually("one manager is left") { try await cluster.nodes().count { $0.hasSuffix("eachable") } == 0 }
+        try await cluster.powerOff([worker])
+        try await eventually("the lost node is noted") { try await manager.hasBeenKind("within seconds") }
+    }
+}

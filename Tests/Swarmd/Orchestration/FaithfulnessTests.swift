@@ -1,0 +1,47 @@
+import DockerAPI
+import SwarmModel
+import Testing
+
+@testable import Orchestration
+
+/// The decisions that differ in a faithful swarm.
+struct FaithfulnessTests {
+    private func settled(_ service: Service, isFaithful: Bool) throws -> (Harness, TaskRecord) {
+        var harness = Harness(service)
+        harness.orchestrator.isFaithful = isFaithful
+        harness.settle()
+        return (harness, try #require(harness.wanted().first))
+    }
+
+    @Test(arguments: [true, false])
+    func `a drain stops a task before its replacement starts`(isFaithful: Bool) throws {
+        var service = Fixture.service("web")
+        service.spec.updateConfig = UpdateConfig(order: "start-first")
+        var (harness, first) = try settled(service, isFaithful: isFaithful)
+        harness.orchestrator.put(Fixture.node(try #require(first.nodeID), availability: .drain))
+        harness.decide()
+        #expect(harness.tasks[first.id]?.desiredState == (isFaithful ? .shutdown : .running))
+        #expect(harness.orchestrator.kindnesses == (isFaithful ? [] : [.drainWithoutOutage]))
+        harness.report(first.id, .shutdown)
+        #expect(harness.wanted().map(\.desiredState) == [.running], "a drain has no restart delay")
+    }
+
+    @Test(arguments: [true, false])
+    func `the task of a lost node waits for the restart delay`(isFaithful: Bool) throws {
+        var (harness, first) = try settled(Fixture.service("web"), isFaithful: isFaithful)
+        harness.orchestrator.put(Fixture.node(try #require(first.nodeID), state: .down))
+        harness.decide()
+        let next = try #require(harness.wanted().first)
+        #expect(next.desiredState == (isFaithful ? .ready : .running))
+        #expect(next.startsAfter == harness.now + .seconds(isFaithful ? 5 : 0))
+    }
+
+    @Test(arguments: [true, false])
+    func `a global job repeats a failed task, but not a complete one`(isFaithful: Bool) throws {
+        let template = TaskSpec(restartPolicy: RestartPolicy(condition: "none"))
+        var harness = Harness(Fixture.service("job", ServiceMode(globalJob: .init()), template), nodes: ["a", "b"])
+        harness.orchestrator.isFaithful = isFaithful
+        for task in Array(harness.tasks.values) { harness.report(task.id, task.nodeID == "a" ? .failed : .complete) }
+        #expect(harness.tasks.values.compactMap(\.nodeID).sorted() == (isFaithful ? ["a", "a", "b"] : ["a", "b"]))
+    }
+}

@@ -21,6 +21,13 @@ jobs:
             command: |
               SWARMLAB_FIRST_SEED="$GITHUB_RUN_ID" make simulate SEEDS=2000
               make --keep-going robustness differences MINUTES=30
+          - name: Docker 29
+            command: |
+              make setup-tests test-build images
+              curl --fail --remote-name https://download.docker.com/linux/static/stable/x86_64/docker-29.7.2.tgz
+              for lab in tutorial-3-nodes tutorial-4-nodes swarm-mode networking; do
+                scripts/in-testbed bin/lab run --light --engine-version "$PWD/docker-29.7.2.tgz" "labs/$lab.yaml"
+              done
           - name: Optimized build
             configuration: release
             command: |

@@ -47,6 +47,10 @@ def test_packages_are_an_engine_with_the_containerd_store() -> None:
     # This engine asks the node's name servers from the node's namespace.
     assert "Hostname" in on("n1", "docker network connect shared box; docker exec box wget -qO- web")
     on("n1", "docker exec box nslookup -type=a n1; docker network disconnect shared box; docker exec box nslookup -type=a n1")
+    assert on("n1", "docker network inspect --format '{{.EnableIPv4}}' shared") == "true"
+
+    assert "would not find the images and containers" in sh("machine upgrade --engine-version 20.10 n1", fails=True)
+    assert "box" in on("n1", "docker ps")
 
 
 @pytest.mark.parametrize(

@@ -53,6 +53,9 @@ enum CreateFlags {
     static let orchestratorUsage = "Orchestrator of the swarm: swarmd or engine (Docker's Swarm mode)"
 
     static let ours: [Flag] = [
+        .bool(
+            "faithful", env: "MACHINE_FAITHFUL",
+            usage: "Make swarmd fail where Docker's Swarm mode fails, and as slowly, in swarms that this machine starts"),
         .bool("keep-on-failure", usage: "Keep a machine whose creation failed, for debugging"),
         .bool(
             "light", env: "MACHINE_LIGHT",

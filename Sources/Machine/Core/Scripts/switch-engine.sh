@@ -24,12 +24,38 @@ prepare() {
     systemctl daemon-reload
 }
 
+major() { "$1/dockerd" --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/'; } # NAME
+# Docker 29 keeps images and containers in containerd, unless it finds a former store. Versions from 24 on do so on request.
+check_store() { # NAME
+    docker info --format '{{.DriverStatus}}' 2>/dev/null | grep -q io.containerd.snapshotter || return 0
+    [ "$(major "$1")" -lt 29 ] && [ -n "$(docker image ls -aq; docker ps -aq)" ] || return 0
+    advice='Save what you need with docker save, and delete the rest with docker system prune --all.'
+    if [ "$(major "$1")" -ge 24 ]; then
+        ! tr -d ' \t\r\n' </etc/docker/daemon.json | grep -q '"containerd-snapshotter":true' || return 0
+        ! grep -aq containerd-snapshotter "/proc/$(cat /run/docker.pid)/cmdline" || return 0
+        advice="$advice Or keep the store, with \"features\": {\"containerd-snapshotter\": true} in /etc/docker/daemon.json."
+    fi
+    echo "Docker $(major "$1") would not find the images and containers, which are in containerd's store. Nothing was changed. $advice" >&2
+    return 1
+}
+# The packages of Docker 29 leave containers systemd's default limit of open files, where former ones had none.
+set_limits() { # NAME
+    limits=/etc/systemd/system/containerd.service.d/05-limits.conf
+    if [ "$(major "$1")" -ge 29 ]; then
+        printf '[Service]\nLimitNOFILE=1024:524288\n' >$limits
+    else
+        [ -e $limits ] || return 0
+        rm $limits
+    fi
+    systemctl daemon-reload
+}
 stop() {
     systemctl stop swarmd.service 2>/dev/null || :
     systemctl stop docker.service docker.socket containerd.service
 }
 
 start() { # NAME
+    set_limits "$1"
     sync -f .
     ln -sfT "$1" next
     mv -T next current
@@ -41,6 +67,7 @@ start() { # NAME
 former=$(readlink current)
 for program in $programs; do [ -e "$1/${program##*/}" ] || ln -sf "$program" "$1/"; done
 "$1/dockerd" --version >&2
+[ "${2:-}" = new ] || check_store "$1" || { [ "$1" = debian ] || rm -r "$1"; exit 1; }
 stop
 [ "${2:-}" != new ] || find /var/lib/docker /var/lib/containerd -mindepth 1 -delete
 if ! start "$1"; then

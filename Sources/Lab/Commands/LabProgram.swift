@@ -139,7 +139,8 @@ struct LabCommand: AsyncParsableCommand {
         groupedSubcommands: [
             CommandGroup(name: "Learning", subcommands: [Learn.self, Open.self, ClassCommand.self]),
             CommandGroup(
-                name: "Testing", subcommands: [Try.self, Run.self, Deploy.self, Wait.self, Load.self, WriteEvidence.self]),
+                name: "Testing",
+                subcommands: [Try.self, Run.self, Deploy.self, Wait.self, Load.self, WriteEvidence.self, ListDifferences.self]),
             CommandGroup(
                 name: "Lifecycle",
                 subcommands: [

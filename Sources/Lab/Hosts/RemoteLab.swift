@@ -35,7 +35,8 @@ public struct RemoteLab: Sendable {
 
     /// Variables that apply to labs wherever they are.
     private static let variables = [
-        "MACHINE_LIGHT", "MACHINE_ORCHESTRATOR", "LAB_INSTANCE", "NO_COLOR", "LANG", "LC_ALL", "LC_MESSAGES", "LANGUAGE",
+        "MACHINE_LIGHT", "MACHINE_FAITHFUL", "MACHINE_ORCHESTRATOR", "LAB_INSTANCE", "NO_COLOR", "LANG", "LC_ALL", "LC_MESSAGES",
+        "LANGUAGE",
         "GITHUB_ACTIONS",
     ]
 

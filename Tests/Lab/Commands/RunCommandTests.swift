@@ -198,4 +198,30 @@ import Testing
         let inventory = await fixture.lab("inventory", file).output
         #expect(inventory.hasPrefix("all:\n  children:\n    managers:\n      hosts:\n        'manager-1':\n          ansible_"))
     }
+
+    @Test func `a run ends with the kindnesses of swarmd, unless it is faithful`() async throws {
+        let fleet = FakeFleet()
+        fleet.state.withLock { $0.kindnesses["a"] = "a task ran\u{1B}[2J. Docker stops it\n" }
+        let fixture = try CommandLineFixture(fleet)
+        defer { fixture.end() }
+        let file = try fixture.file(lab)
+        let forgiven = await fixture.lab("run", file, "--format", "json")
+        #expect(forgiven.status == 0 && forgiven.errors.contains("  - a task ran") && !forgiven.errors.contains("\u{1B}[2J"))
+        #expect(forgiven.output.lines.last?.contains(#""differences":["a task ran"#) == true)
+        #expect(await fixture.lab("run", file, "--faithful").errors == "")
+        #expect(fleet.state.withLock { $0.requests.map(\.isFaithful) } == [false, true])
+    }
+
+    @Test func `a lab that is up keeps whether it is faithful`() async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        let file = try fixture.file(lab)
+        #expect(await fixture.lab("up", file, "--faithful").status == 0)
+        #expect(await fixture.lab("run", file).status == 0)
+        #expect(await fixture.lab("run", file, "--no-faithful").errors.contains("is up with a swarm that is faithful"))
+        #expect(await fixture.lab("down", file).status == 0)
+        #expect(await fixture.lab("up", file).status == 0)
+        try Data(("faithful: true\n" + lab).utf8).write(to: URL(filePath: file))
+        #expect(await fixture.lab("run", file).errors.contains("is up with a swarm that is not faithful"))
+    }
 }

@@ -16,6 +16,8 @@ package final class FakeFleet: Fleet, Sendable {
         package var calls: [String] = []
         /// The machines that `lab up` configured for logins from other machines.
         package var logins: [String] = []
+        /// The output of each machine that is asked for the kindnesses of swarmd.
+        package var kindnesses: [String: String] = [:]
         package var failingCreates: Set<String> = []
         /// The number of times that removing a machine will fail.
         package var failingRemoves: [String: Int] = [:]
@@ -234,6 +236,9 @@ package final class FakeFleet: Fleet, Sendable {
             try failIfAsked("logins")
             state.withLock { $0.logins.append(name) }
             return CommandResult(status: 0)
+        }
+        if command.contains("more forgiving than Docker") {
+            return CommandResult(status: 0, standardOutput: Data(state.withLock { $0.kindnesses[name] ?? "" }.utf8))
         }
         record("\(name)$ \(command)")
         let result = try await onMachine(name, command)

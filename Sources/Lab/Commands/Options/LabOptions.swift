@@ -83,7 +83,8 @@ struct LabOptions: ParsableArguments {
     }
 
     func workspace(
-        _ lab: String?, orchestrator: Orchestrator? = nil, isLight: Bool = false, engine: EngineSource? = nil, seed: Int? = nil,
+        _ lab: String?, orchestrator: Orchestrator? = nil, isLight: Bool = false, isFaithful: Bool? = nil,
+        engine: EngineSource? = nil, seed: Int? = nil,
         events: @escaping LabEvents = { _ in }
     ) async throws -> Workspace {
         let found = try find(lab)
@@ -96,7 +97,8 @@ struct LabOptions: ParsableArguments {
             )
         }
         return try Workspace(
-            found, fleet: await fleet(), store: store, orchestrator: orchestrator, isLight: isLight, engine: engine, seed: seed,
+            found, fleet: await fleet(), store: store, orchestrator: orchestrator, isLight: isLight, isFaithful: isFaithful,
+            engine: engine, seed: seed,
             events: events)
     }
 

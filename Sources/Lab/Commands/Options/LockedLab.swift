@@ -32,7 +32,8 @@ extension LabOptions {
         let progress = progress ?? ProgressPrinter(file: found.file.shownPath)
         defer { progress.finish() }
         let workspace = try await workspace(
-            lab, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false, engine: up?.engine(), seed: up?.seed
+            lab, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false, isFaithful: up?.isFaithful, engine: up?.engine(),
+            seed: up?.seed
         ) { progress($0) }
         let lock = try store.lock(workspace.name)
         defer { lock.release() }

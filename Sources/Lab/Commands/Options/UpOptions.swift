@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import GoFlags
 import LabCore
 import MachineCore
 import MachineModel
@@ -12,11 +13,18 @@ struct UpOptions: ParsableArguments {
     )
     var orchestrator: Orchestrator?
 
-    @Flag(
+    @ArgumentParser.Flag(
         help: """
             Create light machines (containers) instead of virtual machines, which is much faster without KVM. They share the host's kernel, and their checkpoints save disks, not RAM. ($MACHINE_LIGHT)
             """)
     var light = false
+
+    @ArgumentParser.Flag(
+        inversion: .prefixedNo,
+        help: """
+            Make swarmd fail where Docker's Swarm mode fails, and as slowly. ($MACHINE_FAITHFUL; default: as in the lab file, and on for lab try)
+            """)
+    var faithful: Bool?
 
     @Option(
         help: ArgumentHelp(
@@ -33,7 +41,7 @@ struct UpOptions: ParsableArguments {
     @Option(help: "Number of machines to create in parallel.")
     var parallel = 4
 
-    @Flag(help: "Keep the new machines after a failure.")
+    @ArgumentParser.Flag(help: "Keep the new machines after a failure.")
     var keepOnFailure = false
 
     @Option(help: ArgumentHelp("Time limit for all nodes to become ready. (default: 10m)", valueName: "time"))
@@ -64,6 +72,11 @@ struct UpOptions: ParsableArguments {
 
     /// Also reads `docker-machine`'s variable, so that one setting applies to both programs.
     var isLight: Bool { light || LightMachines.areWanted(in: ProcessInfo.processInfo.environment) == true }
+
+    /// Nil if the lab decides. The variable can only turn it on, because labs set it for their steps in any case.
+    var isFaithful: Bool? {
+        faithful ?? (ProcessInfo.processInfo.environment["MACHINE_FAITHFUL"].flatMap(GoLiteral.bool) == true ? true : nil)
+    }
 
     var lab: LabUp.Options {
         .init(parallel: parallel, keepsOnFailure: keepOnFailure, timeout: swarmTimeout?.duration ?? .seconds(600))

@@ -128,7 +128,8 @@ struct Learn: LabVerb {
             seed = seed ?? last &+ 1
         }
         let workspace = try await options.workspace(
-            lesson, orchestrator: up.orchestrator, isLight: isLight || state?.isLight == true, engine: up.engine(), seed: seed,
+            lesson, orchestrator: up.orchestrator, isLight: isLight || state?.isLight == true, isFaithful: up.isFaithful,
+            engine: up.engine(), seed: seed,
             events: events)
         let lock = try await workspace.waitForLock()
         defer { lock.release() }

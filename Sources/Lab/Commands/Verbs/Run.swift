@@ -141,6 +141,7 @@ struct Run: LabVerb {
                     "Rewind to a step with: \(workspace.command("rewind")) \(last.name); "
                         + "continue the run from there with: \(workspace.command("run")) --from \(last.name)\n", to: stream)
             }
+            if let note = report.kindnesses.note { Terminal.write(note, to: .errors) }
             return report
         }
     }

@@ -39,11 +39,9 @@ struct SSH: LabVerb {
             status = try await workspace.fleet.shell(on: machine[0], asRoot: root)
         } else {
             let write = CommandContext.current.write
-            status = try await workspace.fleet.run(
-                command.joined(separator: " "), on: machine[0], input: nil, timeout: .seconds(86400)
-            ) { stream, data in
+            status = try await workspace.fleet.runAttached(command.joined(separator: " "), on: machine[0]) { stream, data in
                 write(stream == .standardOutput ? .output : .errors, data)
-            }.status
+            }
         }
         if status != 0 { throw ExitCode(status) }
     }

@@ -70,7 +70,7 @@ struct Try: LabVerb {
             progress($0)
         }
         (run.keepsSwarm, run.orchestrator, run.isLight, run.up) = (keep, up.orchestrator, up.isLight, up.lab)
-        run.engine = try up.engine()
+        (run.isFaithful, run.engine) = (up.isFaithful, try up.engine())
         guard !survival.survive else { return try await survive(stack, on: run, progress: progress) }
         let status = try await run.run(
             stack, from: file, managers: managers ?? 1, workers: workers ?? 2, timeout: timeout?.duration ?? .seconds(300)

@@ -18,9 +18,10 @@ public struct FaultList: Sendable {
     /// - Throws: ``LabError`` if the list exists, but cannot be read.
     public func all(now: Date = Date()) throws -> [ActiveFault] {
         let file = lab.store.faultFile(lab.name)
-        guard FileManager.default.fileExists(atPath: file.path) else { return [] }
         do {
             return try JSONDecoder().decode([ActiveFault].self, from: Data(contentsOf: file)).filter { $0.end > now }
+        } catch CocoaError.fileReadNoSuchFile {
+            return []
         } catch {
             let reason = error is DecodingError ? "it is damaged" : error.localizedDescription
             throw LabError(

@@ -116,11 +116,19 @@ public protocol Fleet: Sendable {
     /// Attaches the terminal to a shell on the machine and returns the shell's exit status.
     func shell(on name: String, asRoot: Bool) async throws -> Int32
 
+    /// Runs a command with this program's standard input, and returns its exit status.
+    func runAttached(_ command: String, on name: String, output: @escaping OutputHandler) async throws -> Int32
+
     /// The swarm API of the machine's engine.
     func swarm(of name: String) async throws -> any SwarmClient
 }
 
 extension Fleet {
+    /// Runs the command without input, for fleets that have no terminal.
+    public func runAttached(_ command: String, on name: String, output: @escaping OutputHandler) async throws -> Int32 {
+        try await run(command, on: name, input: nil, timeout: .seconds(86400), output: output).status
+    }
+
     /// Attaches the terminal to a shell of the user `docker`.
     public func shell(on name: String) async throws -> Int32 { try await shell(on: name, asRoot: false) }
 }

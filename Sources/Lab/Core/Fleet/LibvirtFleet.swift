@@ -171,6 +171,12 @@ public struct LibvirtFleet: Fleet {
         return try await machine.ssh.command(asRoot ? ["-t", "sudo -i"] : []).runAttached()
     }
 
+    public func runAttached(_ command: String, on name: String, output: @escaping OutputHandler) async throws -> Int32 {
+        let machine = try machines.machine(name)
+        _ = try await machine.address()
+        return try await machine.ssh.command(["--", command]).runAttached()
+    }
+
     public func swarm(of name: String) async throws -> any SwarmClient {
         try EngineSwarm(await machines.machine(name).endpoint())
     }

@@ -63,6 +63,7 @@ public struct LabUp: Sendable {
         state.source = lab.source
         state.orchestrator = lab.topology.orchestrator
         state.isLight = lab.topology.isLight
+        state.isFaithful = lab.topology.isFaithful
         state.engineVersion = lab.topology.engine?.argument
         state.seed = lab.topology.seed
         state.isTemporary = lab.isTemporary
@@ -143,6 +144,11 @@ public struct LabUp: Sendable {
             throw LabError(
                 "lab \"\(lab.name)\" is up with orchestrator \(before.orchestrator.rawValue), which existing machines cannot change; "
                     + "take it down first (\(lab.command("down"))), or use --orchestrator \(before.orchestrator.rawValue)")
+        }
+        if let before, before.isFaithful != lab.topology.isFaithful, wanted == .swarmd, !owned.isEmpty {
+            throw LabError(
+                "lab \"\(lab.name)\" is up with a swarm that is \(before.isFaithful ? "" : "not ")faithful, which existing machines cannot "
+                    + "change; take it down first (\(lab.command("down"))), or use --\(before.isFaithful ? "" : "no-")faithful")
         }
         let existing = Set(present.filter { $0.state != nil }.map(\.name))
         if !lab.topology.machines.allSatisfy({ existing.contains($0.name) }) { try lab.fleet.check(wanted) }

@@ -15,6 +15,8 @@ package struct TrialRun: Sendable {
     package var keepsSwarm = false
     package var orchestrator: Orchestrator?
     package var isLight = false
+    /// Nil for a faithful swarm, unless another one was kept.
+    package var isFaithful: Bool?
     package var engine: EngineSource?
     package var up = LabUp.Options()
 
@@ -61,9 +63,11 @@ package struct TrialRun: Sendable {
             lock.release()
             machines.removeIfUnused()
         }
+        let store = LabStore(root: machines.root)
         var lab = try Workspace(
             .init(topology: topology, file: file.absoluteURL, source: source, warnings: []), fleet: await fleet(machines),
-            store: LabStore(root: machines.root), orchestrator: orchestrator, isLight: isLight, engine: engine, events: events)
+            store: store, orchestrator: orchestrator, isLight: isLight,
+            isFaithful: isFaithful ?? store.load(name)?.isFaithful ?? true, engine: engine, events: events)
         let wasUp = try lab.store.load(lab.name) != nil
         lab.isTemporary = !keepsSwarm && !wasUp
         let down = LabDown(lab.name, fleet: lab.fleet, store: lab.store)

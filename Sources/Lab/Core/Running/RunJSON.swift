@@ -47,6 +47,7 @@ public enum RunJSON {
         var errors: Int
         var skipped: Int
         var seconds: Double
+        var differences: [String]?
     }
 
     /// Returns nil for events that only concern people.
@@ -77,7 +78,8 @@ public enum RunJSON {
                 lab: report.lab, orchestrator: report.orchestrator.rawValue, engineVersion: report.engineVersion,
                 result: report.interrupted ? "interrupted" : report.exitStatus == 0 ? "passed" : "failed",
                 exitStatus: report.exitStatus, steps: report.results.count, passed: report.passed, failed: report.failed,
-                errors: report.errors, skipped: report.skipped, seconds: seconds(report.duration)))
+                errors: report.errors, skipped: report.skipped, seconds: seconds(report.duration),
+                differences: report.kindnesses.cases.isEmpty ? nil : report.kindnesses.cases))
     }
 
     private static func seconds(_ duration: Duration) -> Double { (duration.seconds * 1000).rounded() / 1000 }

@@ -11,6 +11,7 @@ public struct RunReport: Sendable, Equatable {
     public var interrupted: Bool
     /// The value of `--engine-version`.
     public var engineVersion: String?
+    public var kindnesses = Kindnesses()
 
     public init(
         lab: String, orchestrator: Orchestrator = .swarmd, started: Date = Date(), duration: Duration = .zero,

@@ -11,6 +11,8 @@ public struct LabState: Codable, Sendable, Equatable {
     public var orchestrator: Orchestrator
     /// True if new machines are containers.
     public var isLight: Bool
+    /// True if the machines start faithful swarms.
+    public var isFaithful = false
     /// The value of `--engine-version` with which the lab came up.
     public var engineVersion: String?
     /// The seed that has chosen the lab's puzzle.
@@ -54,6 +56,7 @@ public struct LabState: Codable, Sendable, Equatable {
         source = try values.decode(String.self, forKey: .source)
         orchestrator = try values.decode(Orchestrator.self, forKey: .orchestrator)
         isLight = try values.decodeIfPresent(Bool.self, forKey: .isLight) ?? false
+        isFaithful = try values.decodeIfPresent(Bool.self, forKey: .isFaithful) ?? false
         engineVersion = try values.decodeIfPresent(String.self, forKey: .engineVersion)
         seed = try values.decodeIfPresent(Int.self, forKey: .seed)
         machines = try values.decode([String].self, forKey: .machines)

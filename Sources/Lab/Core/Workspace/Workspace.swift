@@ -32,19 +32,29 @@ public struct Workspace: Sendable {
     /// - Parameters:
     ///   - orchestrator: replaces that of the lab.
     ///   - isLight: true if the user asks for light machines.
+    ///   - isFaithful: replaces the setting of the lab.
     ///   - engine: replaces the versions of the lab's engines.
     ///   - seed: chooses a puzzle, unless the lab is up with one.
     public init(
         _ found: LabLocator.Found, fleet: any Fleet, store: LabStore, orchestrator: Orchestrator? = nil, isLight: Bool = false,
-        engine: EngineSource? = nil, seed: Int? = nil, events: @escaping LabEvents = { _ in }
+        isFaithful: Bool? = nil, engine: EngineSource? = nil, seed: Int? = nil, events: @escaping LabEvents = { _ in }
     ) throws {
         var topology = try (store.load(found.topology.name)?.seed ?? seed).map(found.topology.drawn) ?? found.topology
         topology.orchestrator = orchestrator ?? LabState.orchestrator(of: topology, store: store)
         // Another instance probably uses the subnet of the lab file.
         if store.instance != nil { topology.network = nil }
         topology.isLight = try isLight || store.load(topology.name)?.isLight ?? false
+        topology.isFaithful = try isFaithful ?? Self.isFaithful(topology, upAs: store.load(topology.name))
         topology.engine = try engine ?? store.load(topology.name)?.engineVersion.map(EngineSource.init)
         self.init(topology: topology, file: found.file, source: found.source, fleet: fleet, store: store, events: events)
+    }
+
+    /// A lab that is up keeps its setting, unless its file has changed to another one. A lesson always does, so that a learner can go on
+    /// after an upgrade of the course.
+    private static func isFaithful(_ topology: Topology, upAs state: LabState?) -> Bool {
+        guard let state else { return topology.isFaithful }
+        let isUnchanged = TopologyReader.read(state.source).topology?.isFaithful == topology.isFaithful
+        return isUnchanged || topology.isLesson ? state.isFaithful : topology.isFaithful
     }
 
     /// Locks the lab as soon as no other command uses it.
@@ -67,6 +77,7 @@ public struct Workspace: Sendable {
         [
             "MACHINE_ORCHESTRATOR": topology.orchestrator.rawValue, "MACHINE_LIGHT": topology.isLight ? "1" : "0",
             "MACHINE_STAND_INS": topology.imageOrder == .standInsFirst ? "1" : "0",
+            "MACHINE_FAITHFUL": topology.isFaithful ? "1" : "0",
         ].merging(topology.engine.map { ["MACHINE_ENGINE_VERSION": $0.argument] } ?? [:]) { $1 }
     }
 

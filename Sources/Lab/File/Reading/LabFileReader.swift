@@ -24,6 +24,7 @@ struct LabFileReader {
         topology.syllabus = readSyllabus(lab)
         topology.images = lab.strings("images") ?? []
         topology.imageOrder = lab.bool("standIns") == true ? .standInsFirst : .publicFirst
+        topology.isFaithful = lab.bool("faithful") ?? false
         topology.isStrict = lab.bool("strict") ?? false
         topology.steps = readSteps(lab, of: topology)
         return topology

@@ -2,7 +2,7 @@
 enum LabKeys {
     static let lab = [
         "name", "description", "orchestrator", "network", "defaults", "groups", "managers", "workers", "machines", "variables",
-        "fileServer", "images", "standIns", "strict", "lesson", "steps",
+        "fileServer", "images", "standIns", "strict", "faithful", "lesson", "steps",
     ]
     static let settings = [
         "memory", "cpus", "disk", "driver", "engine", "labels", "availability", "role", "create", "disks", "folders", "networks",
@@ -35,7 +35,6 @@ enum LabKeys {
     static let mistake = ["on", "run", "says", "undo"]
     static let answer = ["text", "right", "why"]
     static let fault = Fault.Verb.allCases.map(\.rawValue) + Fault.Setting.all.map(\.name)
-    static let expect = ExpectationReader.keys
     static let until = ["within", "every"]
     static let `repeat` = ["times", "every"]
     static let capture = ["pattern", "table", "whole", "from"]
@@ -45,7 +44,8 @@ enum LabKeys {
     static let all = Expectation.Key.allCases.map { $0.kind.mappings }.reduce(own) { $0.merging($1) { $1 } }
     private static let own: [String: [String]] = [
         "lab": lab, "settings": settings, "machine": machine, "set": set, "engine": engine, "step": step, "check": check,
-        "fault": fault, "expect": expect, "count": CountExpectation.keys, "until": until, "repeat": `repeat`, "capture": capture,
+        "fault": fault, "expect": ExpectationReader.keys, "count": CountExpectation.keys, "until": until, "repeat": `repeat`,
+        "capture": capture,
         "captureTable": captureTable, "deploy": deploy, "upgrade": upgrade, "provision": provision, "card": card,
         "lesson": lesson, "mistake": mistake, "answer": answer,
     ]

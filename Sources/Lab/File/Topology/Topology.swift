@@ -9,6 +9,8 @@ public struct Topology: Sendable {
     public var orchestrator: Orchestrator
     /// Creates containers instead of virtual machines.
     public var isLight = false
+    /// Makes swarmd fail where Docker's Swarm mode fails.
+    public var isFaithful = false
     /// Replaces the versions of all engines.
     public var engine: EngineSource?
     /// True for lessons of other platforms, whose readers are root.
@@ -146,6 +148,7 @@ public struct Topology: Sendable {
         request.cidr = network
         request.orchestrator = orchestrator
         request.isLight = isLight
+        request.isFaithful = isFaithful
         request.imageOrder = imageOrder
         return request
     }

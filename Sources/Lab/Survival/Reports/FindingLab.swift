@@ -64,7 +64,10 @@ struct FindingLab {
         let engine: [(Node, Node)] =
             topology.engine.map { [(Node("defaults"), Self.flow(["engine": Self.flow(["version": Self.text($0.argument)])]))] }
             ?? []
-        let head: [(Node, Node)] = [("name", Node(name)), ("orchestrator", Node(topology.orchestrator.rawValue))]
+        let head: [(Node, Node)] = [
+            ("name", Node(name)), ("orchestrator", Node(topology.orchestrator.rawValue)),
+            ("faithful", Node("\(topology.isFaithful)")),
+        ]
         let steps = (preparation + event + checks).map { Node($0.map { (Node($0.key), $0.value) }) }
         let comments =
             [ReportFiles.signature, "", "Repeats \"\(trial.title)\", and fails as long as the stack has the flaw:"]

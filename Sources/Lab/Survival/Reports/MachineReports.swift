@@ -49,7 +49,7 @@ extension SurvivalReport {
         }
         let report: [String: Any] = [
             "stack": stack.name, "orchestrator": topology.orchestrator.rawValue, "engine": survey.engineVersion,
-            "light": topology.isLight,
+            "light": topology.isLight, "faithful": topology.isFaithful || topology.orchestrator == .engine,
             "emulated": survey.isEmulated, "started": started.formatted(.iso8601), "seconds": Self.rounded(duration),
             "exitStatus": Int(exitStatus),
             "probes": survey.probes.map { ["service": $0.service, "url": $0.url] }, "unprobed": unprobed, "homes": layout.homes,

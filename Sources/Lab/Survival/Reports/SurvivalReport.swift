@@ -88,7 +88,9 @@ package struct SurvivalReport: Sendable {
         }
         if topology.orchestrator == .swarmd {
             notes.append(
-                "These seconds are swarmd's, which replaces a lost node sooner than Docker. Virtual machines run Docker's Swarm mode"
+                topology.isFaithful
+                    ? "These results are those of a faithful swarmd, with Docker's timeouts. Virtual machines run Docker's Swarm mode itself"
+                    : "These results are swarmd's, which forgives more than Docker and replaces a lost node sooner. Leave --no-faithful out"
             )
         }
         if survey.isEmulated { notes.append("The machines are emulated, so programs start about ten times slower than at home") }

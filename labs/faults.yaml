@@ -20,14 +20,15 @@ lesson:
       * Savoir ce qui fonctionne encore sans majorité.
   summary:
     en: |
-      * A majority of managers elects a leader within seconds. A minority can change nothing.
+      * A majority of managers elects a leader in 10 to 20 seconds. A minority can change nothing.
       * Containers go on without their managers, but nobody replaces them.
     fr: |
-      * Une majorité de managers élit un leader en quelques secondes. Une minorité ne peut rien changer.
+      * Une majorité de managers élit un leader en 10 à 20 secondes. Une minorité ne peut rien changer.
       * Les conteneurs continuent sans leurs managers, mais personne ne les remplace.
 
 standIns: true
 strict: true
+faithful: true
 defaults: {memory: 768}
 managers: 3
 workers: 1
@@ -65,7 +66,7 @@ steps:
     proof: true
     on: manager-1
     run: for _ in 1 2 3 4; do curl --silent --max-time 1 http://${machine.worker-1.ip}:8080/ | grep Hostname || true; done
-    until: 1m
+    until: 2m
     expect: {stdout: {lines: 1}}
 
   - {name: open the port, proof: true, fault: {heal: worker-1}}
@@ -91,7 +92,7 @@ steps:
         lab fault cut manager-1 --for 10m
         ```
 
-        Two of three managers are a majority. Within seconds, they elect a new leader: watch `docker node ls` on `manager-2`.
+        Two of three managers are a majority. After 10 to 20 seconds, they elect a new leader: watch `docker node ls` on `manager-2`.
       fr: |
         # Le leader est isolé
         Trois managers partagent l'état de ce swarm, et `manager-1` les dirige. Ses connexions à toutes les autres machines sont maintenant
@@ -101,10 +102,10 @@ steps:
         lab fault cut manager-1 --for 10m
         ```
 
-        Deux managers sur trois forment une majorité. En quelques secondes, ils élisent un nouveau leader : observez `docker node ls` sur
+        Deux managers sur trois forment une majorité. Après 10 à 20 secondes, ils élisent un nouveau leader : observez `docker node ls` sur
         `manager-2`.
     fault: {cut: manager-1}
-    until: 1m
+    until: 2m
     check:
       on: manager-2
       run: docker node ls
@@ -141,7 +142,7 @@ steps:
         requêtes réussissent, d'autres non.
     on: manager-1
     run: docker node ls
-    until: 1m
+    until: 2m
     expect:
       exit: nonzero
       stderr: {pattern: 'does not have a leader|deadline exceeded|lost quorum'}
@@ -173,7 +174,7 @@ steps:
 
         `manager-1` suit le nouveau leader, et ne retrouve pas son ancien rôle.
     fault: {heal: manager-1}
-    until: 1m
+    until: 2m
     check: &all-well
       on: manager-2
       run: docker node ls
@@ -200,7 +201,7 @@ steps:
         lab fault cut worker-1 --to managers
         ```
 
-        A node that is not heard is as good as lost: a few seconds later it is `Down`.
+        A node that is not heard is as good as lost: about 15 seconds later it is `Down`.
       fr: |
         # Personne ne l'entend
         Un pare-feu mal réglé perd souvent les paquets dans un seul sens. `worker-1` reçoit encore ce que les managers envoient, mais ils ne
@@ -210,9 +211,9 @@ steps:
         lab fault cut worker-1 --to managers
         ```
 
-        Un nœud qu'on n'entend pas est perdu : quelques secondes plus tard, il est `Down`.
+        Un nœud qu'on n'entend pas est perdu : environ 15 secondes plus tard, il est `Down`.
     fault: {cut: worker-1, to: managers}
-    until: 1m
+    until: 2m
     check: &worker-down
       on: manager-1
       run: docker node ls
@@ -227,7 +228,7 @@ steps:
   - name: the worker is ready
     on: manager-2
     run: docker node ls
-    until: 1m
+    until: 2m
     expect: {table: {has: [{cells: {STATUS: Ready}, count: 4}]}}
 
   # ---- Programs
@@ -241,7 +242,8 @@ steps:
         lab fault kill worker-1 --process swarmd
         ```
 
-        systemd starts it again after a second. The containers do not notice.
+        systemd starts it again after a second. The containers do not notice. A crash of `dockerd` costs more: the engine stops
+        the containers when it starts again, and the swarm replaces their tasks.
       fr: |
         # Un programme s'arrête
         Dans ces machines, le programme `swarmd` relie `worker-1` au swarm. Avec Docker seul, c'est `dockerd` qui s'en charge. Tuez-le :
@@ -250,9 +252,10 @@ steps:
         lab fault kill worker-1 --process swarmd
         ```
 
-        systemd le relance après une seconde. Les conteneurs ne remarquent rien.
+        systemd le relance après une seconde. Les conteneurs ne remarquent rien. Un arrêt brutal de `dockerd` coûte plus cher :
+        le moteur arrête les conteneurs en redémarrant, et le swarm remplace leurs tâches.
     fault: {kill: worker-1, process: swarmd}
-    until: 1m
+    until: 2m
     check:
       on: worker-1
       run: systemctl show --property NRestarts --value swarmd
@@ -282,7 +285,7 @@ steps:
 
         Le swarm signale le nœud comme `Down`. Ses conteneurs continuent, et répondent encore aux requêtes.
     fault: {pause: worker-1, process: swarmd}
-    until: 1m
+    until: 2m
     check: *worker-down
     mistakes:
       - {on: manager-1, run: lab fault pause worker-1, says: still wait for worker-1}
@@ -299,7 +302,7 @@ steps:
   - name: the worker is ready again
     on: manager-2
     run: docker node ls
-    until: 1m
+    until: 2m
     expect: {table: {has: [{cells: {STATUS: Ready}, count: 4}]}}
 
   # ---- Power
@@ -314,7 +317,7 @@ steps:
         ```
 
         Nothing can be changed now, and nothing is repaired: `docker node ls` on `manager-1` fails. The containers on the other machines
-        still answer, but as the swarm cannot take the lost ones out of the balance, about half of the requests fail.
+        still answer, but requests fail for as long as a node still sends them to the lost containers.
       fr: |
         # Sans majorité
         Trois managers survivent à la perte de l'un d'eux. Et si deux sont privés de courant ?
@@ -324,7 +327,7 @@ steps:
         ```
 
         Plus rien ne peut être modifié, et rien n'est réparé : `docker node ls` échoue sur `manager-1`. Les conteneurs des autres machines
-        répondent encore, mais le swarm ne peut pas écarter ceux qui sont perdus : environ la moitié des requêtes échouent.
+        répondent encore, mais des requêtes échouent tant qu'un nœud les envoie encore aux conteneurs perdus.
     fault: {kill: [manager-2, manager-3]}
     until: 2m
     check:

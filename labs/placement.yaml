@@ -33,6 +33,7 @@ lesson:
 
 standIns: true
 strict: true
+faithful: true
 defaults: {memory: 768}
 machines:
   manager-1: {role: manager, labels: {zone: a}}

@@ -31,6 +31,7 @@ lesson:
 
 standIns: true
 strict: true
+faithful: true
 defaults: {memory: 768}
 managers: 3
 machines:
@@ -41,11 +42,6 @@ steps:
     on: manager-1
     run: docker service create --detach --name shop --publish 8080:80 --constraint node.hostname==manager-1 swarmlab/shop:1
 
-  - name: find the state
-    on: manager-3
-    run: if sudo test -d /var/lib/swarmd; then echo /var/lib/swarmd swarmd; else echo /var/lib/docker/swarm docker; fi
-    capture: {state: '^(\S+)', program: ' (\S+)$'}
-
   - name: make a backup
     text:
       en: |
@@ -54,23 +50,23 @@ steps:
 
         ![Two of three managers are a majority. One of three is not](diagrams/recovery.svg)
 
-        Docker keeps that state in `/var/lib/docker/swarm`; the orchestrator of these machines keeps it in `${state}`. On `manager-3`,
-        stop the unit `${program}`, so that the files hold still. Pack the folder into `swarm.tgz` in your home, and start the unit again.
+        Docker keeps that state in `/var/lib/docker/swarm`. On `manager-3`,
+        stop the unit `docker`, so that the files hold still. Pack the folder into `swarm.tgz` in your home, and start the unit again.
       fr: |
         # Une copie de tout
         Chaque manager a tout l'état du swarm : services, secrets, clés. Trois managers continuent quand il en manque un.
 
         ![Deux managers sur trois forment une majorité. Un sur trois, non](diagrams/recovery.svg)
 
-        Docker garde cet état dans `/var/lib/docker/swarm` ; l'orchestrateur de ces machines le garde dans `${state}`. Sur `manager-3`,
-        arrêtez l'unité `${program}`, pour que les fichiers ne bougent plus. Archivez le dossier sous le nom `swarm.tgz` dans votre
+        Docker garde cet état dans `/var/lib/docker/swarm`. Sur `manager-3`,
+        arrêtez l'unité `docker`, pour que les fichiers ne bougent plus. Archivez le dossier sous le nom `swarm.tgz` dans votre
         dossier personnel, et redémarrez l'unité.
     hint: "`sudo systemctl stop …`, `sudo tar czf swarm.tgz …`, `sudo systemctl start …`"
     on: manager-3
     run: |-
-      sudo systemctl stop ${program}
-      sudo tar czf swarm.tgz ${state}
-      sudo systemctl start ${program}
+      sudo systemctl stop docker
+      sudo tar czf swarm.tgz /var/lib/docker/swarm
+      sudo systemctl start docker
     check:
       - on: manager-3
         run: sudo tar tf swarm.tgz
@@ -80,7 +76,7 @@ steps:
           fr: "`manager-3` n'a pas de `swarm.tgz` avec les fichiers du swarm. Seul root peut les lire."
       - {node: manager-3, role: manager}
     mistakes:
-      - {run: "tar czf swarm.tgz ${state}", says: Only root can read them}
+      - {run: "tar czf swarm.tgz /var/lib/docker/swarm", says: Only root can read them}
     afterwards:
       en: A backup on the same machine is lost with it. And it contains all keys, so keep it elsewhere, and safe.
       fr: Une sauvegarde sur la même machine disparaît avec elle. Et elle contient toutes les clés, alors rangez-la ailleurs, en lieu sûr.
@@ -194,9 +190,9 @@ steps:
     on: manager-1
     run: |
       docker service inspect --format '{{.ID}}' shop
-      sudo systemctl stop ${program}
-      sudo tar czf last-night.tgz ${state}
-      sudo systemctl start ${program}
+      sudo systemctl stop docker
+      sudo tar czf last-night.tgz /var/lib/docker/swarm
+      sudo systemctl start docker
     capture: {shop: '^(\S+)'}
 
   - {name: a colleague removes the shop, on: manager-1, run: docker service rm shop, until: 2m}
@@ -207,24 +203,24 @@ steps:
         # Back to last night
         A colleague has removed `shop`, and nobody remembers its options. No number of managers helps against that, but a backup does.
 
-        `last-night.tgz` on `manager-1` was made as you made yours. Put its files in the place of `${state}`, while `${program}` is
+        `last-night.tgz` on `manager-1` was made as you made yours. Put its files in the place of `/var/lib/docker/swarm`, while `docker` is
         stopped.
       fr: |
         # Retour à la nuit dernière
         Un collègue a supprimé `shop`, et personne ne se souvient de ses options. Multiplier les managers n'y change rien : il faut une
         sauvegarde.
 
-        `last-night.tgz`, sur `manager-1`, a été fait comme le vôtre. Mettez ses fichiers à la place de `${state}`, pendant que
-        `${program}` est arrêté.
+        `last-night.tgz`, sur `manager-1`, a été fait comme le vôtre. Mettez ses fichiers à la place de `/var/lib/docker/swarm`, pendant que
+        `docker` est arrêté.
     hint:
       en: ["Remove the folder first: old and new files must not mix.", "`tar` has saved the paths without their first `/`. Unpack with `-C /`."]
       fr: ["Supprimez d'abord le dossier : anciens et nouveaux fichiers ne doivent pas se mêler.", "`tar` a enregistré les chemins sans leur premier `/`. Extrayez avec `-C /`."]
     on: manager-1
     run: |-
-      sudo systemctl stop ${program}
-      sudo rm -r ${state}
+      sudo systemctl stop docker
+      sudo rm -r /var/lib/docker/swarm
       sudo tar xzf last-night.tgz -C /
-      sudo systemctl start ${program}
+      sudo systemctl start docker
     until: 2m
     check:
       - service: shop

@@ -32,6 +32,7 @@ lesson:
 
 standIns: true
 strict: true
+faithful: true
 defaults:
   role: none
   memory: 768

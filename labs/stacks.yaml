@@ -31,6 +31,7 @@ lesson:
 
 standIns: true
 strict: true
+faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

@@ -28,6 +28,7 @@ lesson:
 
 standIns: true
 strict: true
+faithful: true
 machines:
   manager:
     role: none

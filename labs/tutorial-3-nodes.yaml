@@ -32,6 +32,7 @@ lesson:
 
 standIns: true
 strict: true
+faithful: true
 defaults:
   role: none          # the steps form the swarm
   driver: virtualbox

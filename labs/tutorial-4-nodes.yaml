@@ -28,6 +28,7 @@ lesson:
 
 standIns: true
 strict: true
+faithful: true
 defaults:
   role: none
   driver: virtualbox

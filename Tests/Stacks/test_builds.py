@@ -105,3 +105,20 @@ def test_pytest_runs_the_steps_or_says_that_it_does_not() -> None:
     pytest_run = f"{sys.executable} -m pytest -p pytest_swarmlab.plugin --swarmlab lab.yaml --swarmlab-spares 0"
     assert "skipped the 1 steps" in sh(f"{pytest_run} --collect-only")
     assert "skipped the" not in sh(f"{pytest_run} --swarmlab-steps")
+
+
+def test_pytest_names_what_a_forgiving_swarm_has_done_for_it() -> None:
+    Path("lab.yaml").write_text("{name: forgiving, managers: 1}")
+    Path("test_name.py").write_text("""def test_name(swarm):
+    swarm["manager-1"].succeed("docker network create --driver overlay --attachable shop")
+    swarm["manager-1"].succeed("docker service create --detach --name api --network shop --replicas 0 whoami")
+    swarm["manager-1"].succeed("docker run --network shop busybox sh -c 'sleep 2; nslookup -type=a api.'")
+""")
+    pytest_run = f"{sys.executable} -m pytest -p pytest_swarmlab.plugin --swarmlab lab.yaml --swarmlab-spares 0"
+    assert "  - the name of a service without a ready task was resolved" in sh(pytest_run)
+    report = sh(f"{pytest_run} --swarmlab-faithful", status=1)
+    assert "NXDOMAIN" in report
+
+
+def test_a_command_of_lab_ssh_reads_standard_input(shared: Swarm) -> None:
+    assert sh(f"echo abc | lab ssh --instance {shared.instance} {shared.file} manager-1 -- wc -c").strip() == "4"

@@ -1,4 +1,5 @@
 name: cluster
 strict: true
+faithful: true
 managers: 1
 workers: 2

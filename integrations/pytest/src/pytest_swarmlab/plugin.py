@@ -10,7 +10,8 @@ import signal
 import threading
 import time
 from collections.abc import Generator, Iterator
-from typing import TYPE_CHECKING, Literal
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, Literal
 
 import pytest
 
@@ -24,6 +25,7 @@ if TYPE_CHECKING:
 kept = pytest.StashKey["Swarm"]()
 started = pytest.StashKey[float]()
 current = pytest.StashKey["Swarm"]()
+differences = pytest.StashKey[set[str]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -36,6 +38,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     group.addoption(
         "--swarmlab-orchestrator", choices=["swarmd", "engine"], help="engine is Docker's own Swarm mode (default: that of the lab file)"
     )
+    group.addoption("--swarmlab-faithful", action="store_true", help="make swarmd fail where Docker's Swarm mode fails, and as slowly")
     group.addoption("--swarmlab-steps", action="store_true", help="run the steps of the lab file on each new swarm, before the tests")
     group.addoption("--swarmlab-keep", action="store_true", help="keep the swarms of failed tests until the next test run")
     group.addoption(
@@ -80,6 +83,8 @@ def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
         signal.signal(signal.SIGTERM, signal.default_int_handler)
     orchestrator = request.config.getoption("--swarmlab-orchestrator")
     start = ["run", "--keep"] if request.config.getoption("--swarmlab-steps") else ["up"]
+    if request.config.getoption("--swarmlab-faithful"):
+        start.append("--faithful")
     pool = Pool(path, worker, spares, resets, start=start + ([f"--orchestrator={orchestrator}"] if orchestrator else []))
     yield pool
     pool.close()
@@ -101,10 +106,29 @@ def swarm(request: pytest.FixtureRequest, swarmlab_pool: Pool) -> Iterator[Swarm
     request.config.stash[current] = swarm
     yield swarm
     del request.config.stash[current]
+    record_differences(request.config, swarm)
     if request.config.stash.get(kept, None) is swarm:
         swarmlab_pool.leave(swarm)
     else:
         swarmlab_pool.give_back(swarm)
+
+
+def record_differences(config: pytest.Config, swarm: Swarm) -> None:
+    """Remembers for the summary where swarmd was more forgiving than Docker. A rewind erases that."""
+    from .commands import CommandFailed
+
+    found = config.stash.setdefault(differences, set())
+    # A test may have removed its machines.
+    with suppress(CommandFailed):
+        found.update(swarm.lab("differences").splitlines())
+    getattr(config, "workeroutput", {})["swarmlab_differences"] = sorted(found)
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_testnodedown(node: Any) -> None:
+    """Collects the differences that a worker of pytest-xdist has seen."""
+    found = getattr(node, "workeroutput", {}).get("swarmlab_differences", [])
+    node.config.stash.setdefault(differences, set()).update(found)
 
 
 # The newer `wrapper=True` would break every test run with the pluggy of Debian 12.
@@ -124,7 +148,7 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
 
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> Generator[None, object, None]:
-    """Says that steps were skipped. Keeps GitHub from taking the output of services in the reports for commands."""
+    """Names skipped steps and swarmd's help. Keeps GitHub from taking the output of services in the reports for commands."""
     file = config.getoption("--swarmlab")
     token = os.urandom(16).hex() if file and os.environ.get("GITHUB_ACTIONS") == "true" else None
     if token:
@@ -134,6 +158,11 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
         terminalreporter.write_line(f"::{token}::")
     if file and not config.getoption("--swarmlab-steps") and (count := count_steps(str(config.invocation_params.dir / file))):
         terminalreporter.write_line(f"swarmlab: skipped the {count} steps of {file}; --swarmlab-steps runs them before the tests")
+    if found := config.stash.get(differences, set()):
+        terminalreporter.write_line("swarmlab: swarmd was more forgiving than Docker's Swarm mode in these tests:")
+        for case in sorted(found):
+            terminalreporter.write_line(f"  - {case}.")
+        terminalreporter.write_line("To test without this help, add --swarmlab-faithful, or put faithful: true in the lab file.")
 
 
 def count_steps(file: str) -> int:

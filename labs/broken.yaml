@@ -46,7 +46,6 @@ lesson:
 
 standIns: true
 strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 3
 machines:

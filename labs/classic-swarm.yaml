@@ -28,7 +28,6 @@ lesson:
 
 standIns: true
 strict: true
-faithful: true
 defaults:
   role: none
   driver: virtualbox

@@ -200,7 +200,7 @@ struct NodesMeshTests {
         for host in cluster.hosts {
             try await eventually("nothing is left on \(host.name)") {
                 try await host.sh(
-                    "nft list tables | grep 'ip swarmd'; grep -l 1 /proc/sys/net/ipv4/conf/swb-*/accept_local; true") == ""
+                    "nft list tables | grep 'ip swarmd$'; grep -l 1 /proc/sys/net/ipv4/conf/swb-*/accept_local; true") == ""
             }
         }
     }

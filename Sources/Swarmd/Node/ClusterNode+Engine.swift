@@ -5,8 +5,8 @@ import SwarmSupport
 
 /// Stops and starts of the engine.
 ///
-/// Docker's Swarm mode is a part of the engine: it stops with it, and reads its files again at each start. A node of a faithful swarm does
-/// the same. Others go on, unless somebody has deleted or replaced their files.
+/// Docker's Swarm mode is a part of the engine: it stops with the engine, and reads its files again at each start. A node of a
+/// faithful swarm follows it. A node of any other swarm keeps running, unless its files were deleted or replaced.
 extension ClusterNode {
     public func engineChanged(isRunning: Bool) async {
         if await needsStop(isEngineGone: !isRunning) {

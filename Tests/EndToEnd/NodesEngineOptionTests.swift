@@ -10,11 +10,11 @@ struct NodesEngineOptionTests {
     {
         let host = try await Cluster(orchestrator, managers: 1)[1]
         let bridge = "com.docker.network.bridge"
+        try await host.configureEngine(#".dns = ["10.77.0.1", "10.9.0.53"]"#)
         try await host.sh(
             """
             set -e; docker swarm leave --force; docker network rm --force docker_gwbridge
             docker network create -o \(bridge).name=docker_gwbridge -o \(bridge).host_binding_ipv4=127.0.0.1 docker_gwbridge
-            jq '.dns = ["10.77.0.1", "10.9.0.53"]' /etc/docker/daemon.json >/tmp/new; cp /tmp/new /etc/docker/daemon.json
             # Only the engine's server knows the names of machines.
             echo nameserver 10.77.0.250 >/etc/resolv.conf
             systemctl restart docker; docker swarm init --advertise-addr \(host.address)

@@ -124,11 +124,8 @@ struct NodesHabitTests {
     private func describesSwarmInMetrics(_ cluster: Cluster) async throws {
         let (manager, worker) = (cluster[1], cluster[2])
         for host in cluster.hosts {
-            try await host.sh(
-                """
-                jq '."metrics-addr" = "0.0.0.0:9323"' /etc/docker/daemon.json >/tmp/new && cp /tmp/new /etc/docker/daemon.json
-                systemctl restart docker
-                """)
+            try await host.configureEngine(#"."metrics-addr" = "0.0.0.0:9323""#)
+            try await host.sh("systemctl restart docker")
         }
         let swarmID = try await manager.sh("docker info -f '{{.Swarm.Cluster.ID}}'")
         let services = try await manager.sh("docker service ls -q | wc -l")

@@ -29,6 +29,7 @@ public struct IPAddress: Sendable, Hashable, Comparable, CustomStringConvertible
     }
 
     public var isIPv4: Bool { bytes.count == 4 }
+    public var isLoopback: Bool { isIPv4 ? bytes[0] == 127 : bytes == [UInt8](repeating: 0, count: 15) + [1] }
     /// `AF_INET` or `AF_INET6`.
     public var family: UInt8 { UInt8(isIPv4 ? AF_INET : AF_INET6) }
     /// Number of bits.

@@ -2,7 +2,7 @@
 ///
 /// A node logs each kindness when it takes effect, and `lab` collects these lines by their beginning. `BalancingRules` counts those
 /// that take effect in the kernel.
-public enum Kindness: Sendable, CaseIterable, CustomStringConvertible {
+public enum Kindness: Sendable, CustomStringConvertible {
     case drainWithoutOutage
     case quickFailover
     case managerWithoutEngine

@@ -16,7 +16,5 @@ public struct Nameservers {
     public var fallbacks: [String] { Array(addresses.drop { !Self.isLoopback($0) }) }
 
     /// Returns true for an address of the loopback interface.
-    public static func isLoopback(_ address: String) -> Bool {
-        IPv4Address(address).map { $0.number >> 24 == 127 } ?? (IPAddress(address) == IPAddress("::1"))
-    }
+    public static func isLoopback(_ address: String) -> Bool { IPAddress(address)?.isLoopback == true }
 }

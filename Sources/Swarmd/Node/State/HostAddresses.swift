@@ -154,7 +154,6 @@ extension IPAddress {
     fileprivate var isGlobalUnicast: Bool { !isAny && !isLoopback && !isLinkLocal && !isMulticast }
 
     private var isAny: Bool { bytes.allSatisfy { $0 == 0 } }
-    private var isLoopback: Bool { isIPv4 ? bytes[0] == 127 : bytes == [UInt8](repeating: 0, count: 15) + [1] }
     fileprivate var isLinkLocal: Bool {
         isIPv4 ? bytes.starts(with: [169, 254]) : bytes[0] == 0xFE && bytes[1] & 0xC0 == 0x80
     }

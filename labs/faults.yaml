@@ -66,7 +66,7 @@ steps:
     proof: true
     on: manager-1
     run: for _ in 1 2 3 4; do curl --silent --max-time 1 http://${machine.worker-1.ip}:8080/ | grep Hostname || true; done
-    until: 2m
+    until: 1m
     expect: {stdout: {lines: 1}}
 
   - {name: open the port, proof: true, fault: {heal: worker-1}}
@@ -142,7 +142,7 @@ steps:
         requêtes réussissent, d'autres non.
     on: manager-1
     run: docker node ls
-    until: 2m
+    until: 1m
     expect:
       exit: nonzero
       stderr: {pattern: 'does not have a leader|deadline exceeded|lost quorum'}
@@ -174,7 +174,7 @@ steps:
 
         `manager-1` suit le nouveau leader, et ne retrouve pas son ancien rôle.
     fault: {heal: manager-1}
-    until: 2m
+    until: 1m
     check: &all-well
       on: manager-2
       run: docker node ls
@@ -228,7 +228,7 @@ steps:
   - name: the worker is ready
     on: manager-2
     run: docker node ls
-    until: 2m
+    until: 1m
     expect: {table: {has: [{cells: {STATUS: Ready}, count: 4}]}}
 
   # ---- Programs
@@ -255,7 +255,7 @@ steps:
         systemd le relance après une seconde. Les conteneurs ne remarquent rien. Un arrêt brutal de `dockerd` coûte plus cher :
         le moteur arrête les conteneurs en redémarrant, et le swarm remplace leurs tâches.
     fault: {kill: worker-1, process: swarmd}
-    until: 2m
+    until: 1m
     check:
       on: worker-1
       run: systemctl show --property NRestarts --value swarmd
@@ -302,7 +302,7 @@ steps:
   - name: the worker is ready again
     on: manager-2
     run: docker node ls
-    until: 2m
+    until: 1m
     expect: {table: {has: [{cells: {STATUS: Ready}, count: 4}]}}
 
   # ---- Power

@@ -42,6 +42,10 @@ steps:
     on: manager-1
     run: docker service create --detach --name shop --publish 8080:80 --constraint node.hostname==manager-1 swarmlab/shop:1
 
+  - name: find the state
+    on: manager-3
+    run: sudo test -d /var/lib/docker/swarm
+
   - name: make a backup
     text:
       en: |

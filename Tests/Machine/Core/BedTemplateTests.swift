@@ -67,7 +67,8 @@ struct BedTemplateTests {
     @Test(.timeLimit(.minutes(8)))
     func `a modified template is rebuilt`() async throws {
         let template = try await store.ensureTemplate()
-        #expect(try files(of: template).count == 4)
+        let kinds = try files(of: template).map { URL(filePath: $0).pathExtension }
+        #expect(kinds.sorted() == ["json", "pages", "qcow2", "ram", "state"])
         // Each kind of damage is detected, and then undone.
         let harms = [
             "printf x | dd of=$t.ram bs=1 seek=1000 conv=notrunc", "printf x | dd of=$t.qcow2 bs=1 seek=70000 conv=notrunc",

@@ -29,12 +29,67 @@ struct NodesFaithfulTests {
         async throws
     {
         let cluster = try await Cluster(orchestrator, managers: 1, workers: 1, isFaithful: true)
-        try await drain(cluster)
-        #expect(try await cluster[2].sh("docker ps -q") == "")
         try await cluster[1].sh("docker network create -d overlay --attachable open")
-        #expect(
-            try await cluster[2].attempt("docker run --network open busybox true").errorText.contains("context deadline exceeded")
-        )
+        try await cluster[2].sh("docker run -d --name own --stop-signal KILL --network open busybox sleep 1d")
+        try await drain(cluster)
+        #expect(try await cluster[2].sh("docker ps -q -f name=web") == "")
+        for command in ["restart own", "run --network open busybox true"] {
+            #expect(
+                try await cluster[2].attempt("docker \(command)").errorText.contains("context deadline exceeded"), "\(command)")
+        }
+        #expect(try await cluster[2].sh("docker ps -q") == "")
+    }
+
+    @Test(arguments: Orchestrator.underTest)
+    func `specs and filters that Docker does not understand are not understood`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, isFaithful: true)
+        let node = cluster[1]
+        let create = "docker service create -d --restart-condition none --name"
+        let templated = try await node.attempt("\(create) a --label tier=1 -e 'T={{.Service.Labels.tier}}' busybox true")
+        #expect(templated.errorText.contains(#"map has no entry for key "tier""#), "\(templated.errorText)")
+
+        try await node.sh("echo x | docker secret create x -; \(create) b --secret source=x,uid=app busybox true")
+        try await eventually("the task with a named owner fails") {
+            try await node.sh("docker service ps --no-trunc b").contains(#"strconv.Atoi: parsing "app": invalid syntax"#)
+        }
+
+        try await node.sh(
+            """
+            set -e; post() { curl -sf --unix-socket /run/docker.sock --json "$2" "engine/$1"; }
+            post "swarm/update?version=$(curl -s --unix-socket /run/docker.sock engine/swarm | jq .Version.Index)" \
+                '{"Name": "default", "TaskDefaults": {"LogDriver": {"Name": "none"}}}'
+            post services/create '{"Name": "c", "TaskTemplate": {"ContainerSpec":
+                {"Image": "busybox", "Args": ["sleep", "1d"], "Hosts": ["10.9.9.2 first second"]}}}'
+            """)
+        try await cluster.running(1, of: "c")
+        let settings = "docker inspect -f '{{.HostConfig.ExtraHosts}} {{.HostConfig.LogConfig.Type}}' $(docker ps -q)"
+        #expect(try await node.sh(settings) == "[first:10.9.9.2] json-file")
+
+        try await node.sh("docker network create -d overlay shop_back; \(create) d --replicas 0 --network shop_back busybox")
+        for (filter, isListed) in [
+            ("name=shop_back", true), ("name=shop", false), ("name=back", false), ("dangling=true", true),
+            ("dangling=false", false),
+        ] {
+            #expect(try await node.sh("docker network ls -f \(filter)").contains("shop_back") == isListed, "\(filter)")
+        }
+        try await node.sh("docker service scale d=1 -d; docker service update -d --args 'sleep 1d' d")
+        try await eventually("a network on the node is found by a part of its name") {
+            try await node.sh("docker network ls -f name=back").contains("shop_back")
+        }
+    }
+
+    @Test(arguments: Orchestrator.underTest)
+    func `a finished global job ignores a later node, and docker_gwbridge outlasts the swarm`(_ orchestrator: Orchestrator)
+        async throws
+    {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1, isFaithful: true)
+        try await cluster[1].sh(
+            """
+            set -e; docker node update --availability drain node-2; docker service create -q --name once --mode global-job busybox true
+            docker node update --availability active node-2; docker service create -q --name web --mode global whoami
+            """)
+        #expect(try await cluster[1].sh("docker service ps --format '{{.Node}}' once") == "node-1")
+        try await cluster[2].sh("docker swarm leave && docker network rm docker_gwbridge")
     }
 
     @Test(arguments: Orchestrator.underTest)

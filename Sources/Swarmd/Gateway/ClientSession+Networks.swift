@@ -78,7 +78,8 @@ extension ClientSession {
                 owner = await networks.service(of: container)
                 if owner == nil { try await networks.rejoin(container) }
             }
-            let attached = try await service.backend.checkStart(of: PercentEncoding.encode(name))
+            let attached = try await service.backend.checkStart(
+                of: PercentEncoding.encode(name), restarts: target.path.last == "restart")
             if owner != nil || attached != nil {
                 let response = try await service.engine.forward(head, body: nil, within: .hours(24))
                 if let attached { await service.backend.started(attached) }

@@ -65,8 +65,8 @@ extension ClusterNode {
         await state.node?.agent.worker.nameservers(of: container, behind: server)
     }
 
-    public func checkStart(of container: String) async throws -> String? {
-        try await state.node?.agent.worker.checkStart(of: container)
+    public func checkStart(of container: String, restarts: Bool) async throws -> String? {
+        try await state.node?.agent.worker.checkStart(of: container, restarts: restarts)
     }
 
     public func started(_ container: String) async { await state.node?.agent.worker.follow(container) }

@@ -12,6 +12,8 @@ extension ClusterNode: SwarmBackend {
         return "active/\(node.record.role)"
     }
 
+    public func isFaithful() async -> Bool { state.isFaithful }
+
     public func information() async -> SwarmInfo {
         var info = SwarmInfo(localNodeState: state.name)
         info.error = state.error

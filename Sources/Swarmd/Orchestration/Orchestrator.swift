@@ -75,14 +75,20 @@ public struct Orchestrator {
         scheduler.put(node)
         if let old, old.matches(node) { return }
         mayRetryScheduling = true
-        pendingServices.formUnion(services.keys)
+        pendingServices.formUnion(services.values.filter(followsNodes).map(\.id))
+    }
+
+    /// Returns false for a finished global job of a faithful swarm. Docker does not run it on a node that becomes suitable later.
+    private func followsNodes(_ service: Service) -> Bool {
+        guard isFaithful, service.spec.mode?.globalJob != nil else { return true }
+        return (tasksByService[service.id] ?? []).contains { tasks[$0]?.status.state.isTerminal == false }
     }
 
     public mutating func removeNode(_ id: String) {
         nodes[id] = nil
         scheduler.removeNode(id)
         addresses.removeNode(id)
-        pendingServices.formUnion(services.keys)
+        pendingServices.formUnion(services.values.filter(followsNodes).map(\.id))
         for task in tasks.values where task.isAttachment && task.nodeID == id { detachedTasks.insert(task.id) }
     }
 

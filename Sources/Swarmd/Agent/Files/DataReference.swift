@@ -31,6 +31,15 @@ struct DataReference: Sendable, Equatable {
         return secrets + configs
     }
 
+    /// Refuses an owner or a group that is no number, as Docker does. Other swarms take root instead.
+    static func checkOwners(of task: TaskRecord) throws(InvalidTask) {
+        let spec = task.spec.container
+        let files = (spec?.secrets ?? []).compactMap(\.file) + (spec?.configs ?? []).compactMap(\.file)
+        for number in files.flatMap({ [$0.uid ?? "", $0.gid ?? ""] }) where Int(number) == nil {
+            throw InvalidTask("strconv.Atoi: parsing \"\(number)\": invalid syntax")
+        }
+    }
+
     private init(_ kind: TaskData.Kind, id: String?, name: String?, file: FileTarget) {
         self.kind = kind
         self.id = id ?? ""

@@ -295,21 +295,25 @@ public actor Overlay: DataPlane {
     }
 
     public func removeAll() async {
+        // Docker keeps the bridge, and its manual removes it after `swarm leave`.
+        let keepsGatewayBridge = networks.isFaithful == true
         (networks, saved) = (NodeNetworks(), NodeNetworks())
         draining = []
         (ready, prepared) = ([:], nil)
         file.remove()
-        await removeEngineNetworks()
+        await removeEngineNetworks { !keepsGatewayBridge || !$0.isGatewayBridge }
         for layer in layers.reversed() { await layer.removeAll() }
         await encryption?.removeAll()
     }
 
     /// Retries for a few seconds, because containers that have just left may block the removal.
-    private func removeEngineNetworks() async {
+    private func removeEngineNetworks(where isChosen: (EngineNetworks.Summary) -> Bool) async {
         let end = ContinuousClock.now + .seconds(5)
         while true {
             do {
-                for network in try await engine.swarmNetworks() { try await engine.removeNetwork(network.id) }
+                for network in try await engine.swarmNetworks() where isChosen(network) {
+                    try await engine.removeNetwork(network.id)
+                }
                 return
             } catch {
                 guard ContinuousClock.now < end else {

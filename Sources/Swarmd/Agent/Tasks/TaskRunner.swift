@@ -255,6 +255,7 @@ extension TaskRunner {
                     return
                 }
             }
+            if await context.isFaithful() { try DataReference.checkOwners(of: task) }
             if try await !ensureFiles() { return await waitForChange() }
             let plain = try ContainerConfiguration(task, on: await context.node())
             // The name in it may be the container's ID.

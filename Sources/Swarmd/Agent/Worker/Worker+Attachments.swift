@@ -56,17 +56,20 @@ extension Worker {
 
     /// Checks that no container on another node runs with an address of this one. The engine checks those on this node.
     ///
-    /// - Parameter name: the container's name or ID.
+    /// - Parameters:
+    ///   - name: the container's name or ID.
+    ///   - restarts: true if the engine is about to stop the container first. A refusal then stops it, too.
     /// - Returns: the container's ID; nil if it is in no swarm network.
-    public func checkStart(of name: String) async throws -> String? {
+    public func checkStart(of name: String, restarts: Bool = false) async throws -> String? {
         guard hasAttachments, let found = try? await engine.inspect(name), !attachments(of: found.id).isEmpty else { return nil }
         do {
-            if found.state.pid == 0 { try checkAvailability() }
+            if found.state.pid == 0 || restarts { try checkAvailability() }
             try await checkAddresses(of: found)
         } catch let error as APIError {
+            if restarts { try? await engine.stop(found.id, grace: .seconds(10)) }
             // As the engine does after a failed start. `docker run --rm` waits for it.
             if found.host?.isRemovedAtEnd == true { try? await engine.remove(found.id) }
-            throw error
+            throw restarts ? APIError(error.status, "Cannot restart container \(name): \(error.message)") : error
         }
         return found.id
     }

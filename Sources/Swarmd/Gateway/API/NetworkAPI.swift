@@ -99,7 +99,12 @@ struct NetworkAPI {
             guard !isManager else { throw error }
             all = []
         }
-        let networks = all.filter(filter.includes).map { network in
+        var listed = all.filter(filter.includes)
+        if isManager, await backend.isFaithful() {
+            let present = try await lookup.networksOnNode()
+            listed = all.filter { filter.includesAsDocker($0, isOnNode: present.contains($0.id)) }
+        }
+        let networks = listed.map { network in
             var network = network
             (network.services, network.peers) = (nil, nil)
             return network

@@ -8,6 +8,8 @@ import SwarmModel
 public protocol SwarmBackend: Sendable {
     /// The value of the header `Swarm` of `/_ping`: `inactive`, `pending`, `error`, `locked`, `active/worker` or `active/manager`.
     func availability() async -> String
+    /// True in a faithful swarm.
+    func isFaithful() async -> Bool
     /// The swarm's part of `/info`. Problems are reported in its `error`.
     func information() async -> SwarmInfo
 
@@ -60,7 +62,7 @@ public protocol SwarmBackend: Sendable {
     /// Checks that a standalone container may start with its addresses. `started` must follow if it returns an ID.
     ///
     /// - Returns: the container's ID; nil if it is in no network of the swarm.
-    func checkStart(of container: String) async throws -> String?
+    func checkStart(of container: String, restarts: Bool) async throws -> String?
     /// Returns the DNS servers that a standalone container was created with; nil unless `server` is the swarm's, in their place.
     func nameservers(of container: String, behind server: String) async -> [String]?
     /// Completes the networks of a container that has started.

@@ -40,7 +40,7 @@ struct BuildSandbox {
             _ = try? await engine.delete("/containers/\(name)?force=1")
             throw error
         }
-        if let container = try? await backend.checkStart(of: name) { await backend.started(container) }
+        if let container = try? await backend.checkStart(of: name, restarts: false) { await backend.started(container) }
         var target = build
         target.query[Self.networkParameter] = ["container:\(name)"]
         self.target = target

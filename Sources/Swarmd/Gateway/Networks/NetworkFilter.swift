@@ -19,10 +19,21 @@ struct NetworkFilter {
             && matchesDangling(network)
     }
 
+    /// Applies the filters as a manager of Docker does. It joins two lists: that of the swarm, which compares whole names and knows
+    /// no users, and that of its engine, which has only the networks on this node.
+    func includesAsDocker(_ network: NetworkResource, isOnNode: Bool) -> Bool {
+        let wantsUsers = needsUsers && !wantsDangling
+        let hasName = filters.matchesExactly("name", network.name)
+        var rest = filters
+        _ = rest.remove("dangling")
+        let isListed = hasName && !wantsUsers || isOnNode && !wantsDangling
+        return isListed && NetworkFilter(rest).includes(network)
+    }
+
+    private var wantsDangling: Bool { filters["dangling"].first.map(["1", "true", "True", "TRUE", "t", "T"].contains) == true }
+
     private func matchesDangling(_ network: NetworkResource) -> Bool {
-        guard let wanted = filters["dangling"].first else { return true }
-        let isWanted = ["1", "true", "True", "TRUE", "t", "T"].contains(wanted)
-        return (network.services?.isEmpty ?? true) == isWanted
+        !needsUsers || (network.services?.isEmpty ?? true) == wantsDangling
     }
 
     /// Matches a part of the text. Like in the engine, `^` and `$` anchor it.

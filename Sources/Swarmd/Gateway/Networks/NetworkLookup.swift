@@ -72,6 +72,13 @@ struct NetworkLookup: Sendable {
         return try JSONDecoder().decode(Local.self, from: Data(response.body.readableBytesView))
     }
 
+    /// Returns the IDs of the swarm's networks that have a counterpart in the engine.
+    func networksOnNode() async throws -> Set<String> {
+        let list = try await engine.get(prefix + "/networks")
+        guard list.status == 200 else { return [] }
+        return Set(try JSONDecoder().decode([Local].self, from: Data(list.body.readableBytesView)).compactMap(\.swarmID))
+    }
+
     /// Returns this node's containers in an overlay network, in the engine's JSON format. Returns nil if the network does not
     /// exist on this node.
     ///

@@ -39,7 +39,7 @@ extension Control {
             let taken = Set(try await latestState().livingServices.map(\.value.name))
             spec.name = RandomName.make(using: &generator, besides: taken)
         }
-        try ServiceValidation.check(spec)
+        try ServiceValidation.check(spec, in: await latestState().cluster)
         try await requireSpace()
         let id = Identifier.make(using: &generator)
         let name = StoreKey.name(spec.name ?? "", in: "services")
@@ -68,7 +68,7 @@ extension Control {
 
     public func updateService(_ name: String, _ update: ServiceUpdate) async throws {
         let requested = try update.isRollback ? update.spec : update.spec.canonical()
-        if !update.isRollback { try ServiceValidation.check(requested) }
+        if !update.isRollback { try ServiceValidation.check(requested, in: await latestState().cluster) }
         try await retrying {
             let state = try await latestState()
             let current = try state.service(name)

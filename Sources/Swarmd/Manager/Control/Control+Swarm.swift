@@ -54,6 +54,8 @@ extension Cluster {
     mutating func change(to new: SwarmSpec, now: Timestamp) throws {
         let old = spec
         spec = new.withDefaults
+        // Docker's API accepts them, but drops them.
+        if isFaithful == true { spec.taskDefaults = old.taskDefaults }
         if spec.dispatcher != old.dispatcher { hasHeartbeatPeriod = true }
         let locks = spec.encryption?.autoLockManagers ?? false
         if locks != (unlockKey != nil) { unlockKey = locks ? UnlockKey().text : nil }

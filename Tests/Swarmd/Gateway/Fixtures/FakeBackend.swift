@@ -182,7 +182,8 @@ actor FakeBackend: SwarmBackend, SwarmControl {
 
     func taskContainers() -> Set<String> { [] }
     func attachedNetworks(of container: String) -> Set<String> { [] }
-    func checkStart(of container: String) throws -> String? {
+    func isFaithful() -> Bool { false }
+    func checkStart(of container: String, restarts: Bool) throws -> String? {
         if container == "twin" { throw APIError(400, "Address already in use") }
         return container == "attached" ? "ddd4" : nil
     }

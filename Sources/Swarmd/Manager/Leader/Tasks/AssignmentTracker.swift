@@ -24,6 +24,7 @@ struct AssignmentTracker {
             }
             // Applied here, because the swarm's default must not show as part of a service's spec.
             task.spec.logDriver = task.spec.logDriver ?? state.cluster?.spec.taskDefaults?.logDriver.map(LogDriver.init)
+            if state.cluster?.isFaithful == true { task.spec.container?.keepFirstHostNames() }
             // The node reported this status itself.
             task.status = tasks?[task.id]?.status ?? task.status
             task.updatedAt = tasks?[task.id]?.updatedAt ?? task.updatedAt
@@ -46,6 +47,13 @@ struct AssignmentTracker {
         next.network = network
         (tasks, data) = (wanted, known)
         return next.isEmpty ? nil : next
+    }
+}
+
+extension ContainerSpec {
+    /// Shortens each line of `hosts` to its address and its first name. Docker ignores the others.
+    fileprivate mutating func keepFirstHostNames() {
+        hosts = hosts?.map { $0.split(whereSeparator: \.isWhitespace).prefix(2).joined(separator: " ") }
     }
 }
 

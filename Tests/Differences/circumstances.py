@@ -35,18 +35,23 @@ class Objects:
     departures: frozenset[tuple[str, str, str]] = frozenset()
     #: The ID of a container, and one of its networks that was removed while it was stopped.
     losses: frozenset[tuple[str, str]] = frozenset()
+    #: The IDs of the containers that were in a network when their node left the swarm.
+    stranded: frozenset[str] = frozenset()
 
     def after(self, former: "Objects") -> "Objects":
         """Returns the objects with their history: departures, losses, and the former value of each Raft setting that is now zero."""
         earlier = {found["Id"]: found["NetworkSettings"]["Networks"] for _, found in former.containers}
         removed = former.names("network") - self.names("network")
-        departures, losses = set(former.departures), set(former.losses)
-        for _, found in self.containers:
+        departures, losses, stranded = set(former.departures), set(former.losses), set(former.stranded)
+        absent = {node["Description"].get("Hostname") for node in self.nodes if node["Status"]["State"] == "down"}
+        for role, found in self.containers:
             networks = found["NetworkSettings"]["Networks"].keys()
+            if role in absent and earlier.get(found["Id"]):
+                stranded.add(found["Id"])
             departures |= {(found["Id"], found["State"]["StartedAt"], name) for name in earlier.get(found["Id"], {}).keys() - networks}
             losses |= {(found["Id"], name) for name in removed & networks}
         raft = former.raft | {key: value for key, value in self.raft.items() if value}
-        return replace(self, raft=raft, departures=frozenset(departures), losses=frozenset(losses))
+        return replace(self, raft=raft, departures=frozenset(departures), losses=frozenset(losses), stranded=frozenset(stranded))
 
     def without(self, containers: set[str]) -> "Objects":
         return replace(self, containers=[(role, found) for role, found in self.containers if owner(found) not in containers])
@@ -83,14 +88,11 @@ def of_objects(objects: Objects, text: str) -> set[str]:
 
 def of_networks(objects: Objects) -> Iterator[str]:
     yield from (f"{name} does not exist" for name in set(NETWORKS) - objects.names("network"))
-    used = {place["Target"] for service in objects.services for place in attachments(service["Spec"])}
-    used |= {place["NetworkID"] for service in objects.services for place in service["Endpoint"].get("VirtualIPs", [])}
     for network in objects.networks:
         name = network["Name"]
         if network["Scope"] == "swarm":
             yield f"{name} is {'an overlay network' if network['Driver'] == 'overlay' else 'node-local'}"
             yield f"{name} is {'' if network['Attachable'] else 'not '}attachable"
-            yield f"{name} has {'a' if network['Id'] in used else 'no'} service"
 
 
 def of_containers(objects: Objects) -> Iterator[str]:
@@ -119,6 +121,8 @@ def of_containers(objects: Objects) -> Iterator[str]:
             yield f"{name} has lost {lost}"
             if lost == first:
                 yield f"{name} has lost its first network"
+        if container["Id"] in objects.stranded:
+            yield f"{name} was in a network when its node left the swarm"
         if not container["State"]["Running"]:
             yield f"{name} is stopped"
             yield from (f"{network} has a stopped container on the {role}" for network in networks)
@@ -136,8 +140,6 @@ def of_service(service: Any, objects: Objects) -> Iterator[str]:
         yield from (f"is called {alias}" for alias in place.get("Aliases", []))
     counts = Counter(networks.get(place["Target"]) for place in attachments(spec))
     yield from (f"names {network} twice" for network, count in counts.items() if count > 1)
-    if not any(task["Status"]["State"] == "running" for task in tasks):
-        yield "has no running task"
     if any(task["Spec"].get("LogDriver", {}).get("Name") == "none" for task in tasks):
         yield "has a task without a log"
     reserved = spec["TaskTemplate"].get("Resources", {}).get("Reservations", {})
@@ -173,9 +175,6 @@ def of_step(step: Step, before: Objects) -> set[str]:
     """Returns the sentences about a step and the objects that it finds."""
     line = step.line.removeprefix(WITH_LOCAL_NETWORK)
     found = {f"runs on the {step.role}", *(f"names {name}" for name in Step("", line).names), *of_addresses(step, before)}
-    if any(node["Description"].get("Hostname") == step.role and node["Spec"]["Availability"] != "active" for node in before.nodes):
-        found.add("runs on an unavailable node")
-    found |= {f"filters by {value}" for value in re.findall(r"--filter (\w+=\w+)", line)}
     if filters := re.search(r"'filters=(\{.*?})'", line):
         found |= {
             f"asks for the missing service {name}" for name in set(json.loads(filters[1]).get("service", [])) - before.names("service")

@@ -11,15 +11,15 @@ from typing import TypeVar
 
 from circumstances import Objects, of_objects, of_step, with_one_mistake
 from findings import MISSING, Difference
-from observation import Facts, Observation
+from observation import Facts, Observation, RefusalError
 from steps import WITH_LOCAL_NETWORK, Step
 from swarm import Result, Swarm, UnavailableError
 
 Answer = TypeVar("Answer")
 # The seconds for which a difference has to last. Docker restarts a task after five.
 PATIENCE = 7
-# The seconds after which swarms are compared although they are not quiet.
-LIMIT = 40
+# The seconds after which swarms are compared although they are not quiet. An election and the loss of a node take up to 50.
+LIMIT = 60
 # The same while tasks wait for their predecessors. In each slot, Docker may wait a minute for one that has never started.
 WAITING_LIMIT = 200
 
@@ -34,6 +34,8 @@ class Outcome:
     differences: list[Difference]
     #: Empty if a swarm does not answer or its tasks keep failing. The facts then only say that.
     observations: tuple[Observation, ...] = field(default=(), repr=False)
+    #: True if both managers are locked or have lost their quorum. Later steps can end that.
+    is_refused: bool = False
 
 
 class Comparison:
@@ -70,6 +72,8 @@ class Comparison:
                 if self._is_new(difference, known) and not (tasks_differ and difference.depends_on_tasks):
                     known.add(difference.kind)
                     yield count, difference
+            if outcome.is_refused and not parted:
+                continue
             if tasks_differ or not after or (parted and not self._reunite(step)):
                 return
             # After an update that is stuck, chance decides what the next step finds.
@@ -104,7 +108,12 @@ class Comparison:
             time.sleep(0.25)
             now = time.monotonic()
             try:
-                seen = self._both(lambda swarm: Observation(swarm, since))
+                answers = self._both(lambda swarm: observed(swarm, since))
+                if refusals := [answer for answer in answers if isinstance(answer, RefusalError)]:
+                    if len(refusals) < len(answers):
+                        raise refusals[0]
+                    return refused(step, results, before, refusals)
+                seen = tuple(answer for answer in answers if isinstance(answer, Observation))
                 failures = [observation.failures(before[side].tasks if before else ()) for side, observation in enumerate(seen)]
                 if all(failures) or (any(failures) and now > start + limit):
                     # Such swarms never become quiet, and only the errors do not depend on the instant.
@@ -138,6 +147,21 @@ class Comparison:
     def _both(self, work: Callable[[Swarm], Answer]) -> tuple[Answer, ...]:
         with ThreadPoolExecutor(2) as threads:
             return tuple(threads.map(work, self._swarms))
+
+
+def observed(swarm: Swarm, since: float) -> Observation | RefusalError:
+    try:
+        return Observation(swarm, since)
+    except RefusalError as refusal:
+        return refusal
+
+
+def refused(step: Step, results: tuple[Result, ...], before: tuple[Observation, ...], refusals: list[RefusalError]) -> Outcome:
+    """Returns what swarms show that have no working manager: the reason, the states of the nodes, and the command's result."""
+    facts = tuple(refusal.facts for refusal in refusals)
+    for side, former in enumerate(before):
+        facts[side].update(command_facts(former, step, results[side], former))
+    return Outcome(step, facts, compare(*facts), is_refused=True)
 
 
 def explained(difference: Difference, step: Step, before: Objects, after: tuple[Observation, ...]) -> Difference:
@@ -182,7 +206,16 @@ def shows_choice_of_nodes(before: tuple[Observation, ...], after: tuple[Observat
 
 
 def add_command(after: Observation, step: Step, result: Result, before: Observation) -> None:
-    """Adds a command's status and output, the containers that it leaves, and the tasks that it has created."""
+    """Adds a command's result, and the tasks that it has created."""
+    after.facts |= command_facts(after, step, result, before)
+    if step.command.startswith("docker service") or "docker stack" in step.command or "engine/services/" in step.line:
+        for service, count in Counter(name for task, name in after.tasks.items() if task not in before.tasks).items():
+            after.facts[f"new {'oversized ' if service in after.oversized else ''}tasks {service}"] = {str(count)}
+
+
+def command_facts(after: Observation, step: Step, result: Result, before: Observation) -> Facts:
+    """Returns a command's status and output, and the containers that it leaves."""
+    facts: Facts = {}
     line = step.line.removeprefix(WITH_LOCAL_NETWORK)
     verb = re.search(r"(?<=-X )\w+ engine[\w/]+", line) or re.search(r"docker( [a-z]+\b){1,2}( --filter \w+)?", line)
     # Some options crash the client, which then prints addresses of its memory.
@@ -192,12 +225,9 @@ def add_command(after: Observation, step: Step, result: Result, before: Observat
     command = verb[0] if verb else step.line
     if command.startswith("docker network ls") and result.status == 0:
         # Each network has its own reason to be in the list.
-        after.facts |= {f"listed by {command}: {row}": {str(count)} for row, count in Counter(lines).items()}
+        facts = {f"listed by {command}: {row}": {str(count)} for row, count in Counter(lines).items()}
         lines = []
-    after.facts[f"command {command}"] = {f"{result.status} {lines} leaves {after.standalone}"}
-    if step.command.startswith("docker service") or "docker stack" in step.command or "engine/services/" in step.line:
-        for service, count in Counter(name for task, name in after.tasks.items() if task not in before.tasks).items():
-            after.facts[f"new {'oversized ' if service in after.oversized else ''}tasks {service}"] = {str(count)}
+    return facts | {f"command {command}": {f"{result.status} {lines} leaves {after.standalone}"}}
 
 
 def canonical(line: str) -> str:

@@ -12,6 +12,7 @@ from typing import Any
 from urllib.parse import quote
 
 from circumstances import Objects, owner
+from membership import Membership
 from probes import Inside, accepts
 from swarm import ROLES, Swarm, UnavailableError, VirtualSwarm
 
@@ -24,6 +25,7 @@ ANONYMOUS = [
     (re.compile(r"\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b|\b0x[0-9a-f]+\b"), "<hex>"),
     (re.compile(r"\b[0-9a-z]{25}\b"), "<id>"),
     (re.compile(r"\bnode-\d\b"), "<machine>"),
+    (re.compile(r"SWMKEY-1-\S{43}"), "<key>"),
     # The error names the user with the lowest ID.
     (re.compile(r"(?<=in use by service )<\w+>"), "<service>"),
     # The free port that the swarm chooses.
@@ -37,6 +39,14 @@ ANONYMOUS = [
 USERS = re.compile(r"(?<=in use by the following services: )[\w, ]+")
 
 
+class RefusalError(UnavailableError):
+    """The manager is locked, or has lost its quorum."""
+
+    def __init__(self, swarm: Swarm, reason: str, membership: Membership) -> None:
+        super().__init__(swarm, reason)
+        self.facts: Facts = membership.facts | {"swarm refuses": {reason}}
+
+
 class Observation:
     """Reads a swarm's objects and containers. Raises `UnavailableError` if they change meanwhile."""
 
@@ -45,7 +55,14 @@ class Observation:
         #: Sentences about the facts at a path that depend on the choice of nodes. They are not compared.
         self.remarks: Facts = defaultdict(set)
         self._swarm = swarm
-        self._services = swarm.get("manager", "/services?status=true")
+        self._membership = Membership.of(swarm)
+        self.facts |= self._membership.facts
+        try:
+            self._services = swarm.get("manager", "/services?status=true")
+        except UnavailableError as error:
+            if reason := self._membership.lasting_refusal(str(error)):
+                raise RefusalError(swarm, reason, self._membership) from error
+            raise
         self._tasks = [task for task in swarm.get("manager", "/tasks") if task.get("ServiceID")]
         self._networks = swarm.get("manager", "/networks")
         others = {kind: swarm.get("manager", f"/{kind}s") for kind in ("node", "secret", "config")}
@@ -55,7 +72,7 @@ class Observation:
         self._names |= {node["ID"]: "node" for node in others["node"]}
         self._containers = [
             (role, swarm.get(role, f"/containers/{listed['Id']}/json"))
-            for role in ROLES
+            for role in self._membership.running
             for listed in swarm.get(role, "/containers/json?all=1")
             if listed["State"] == "running" or "com.docker.swarm.task.id" not in listed["Labels"]
         ]
@@ -63,7 +80,9 @@ class Observation:
         self.nodes: dict[str, Any] = {node["Description"].get("Hostname"): node["Spec"] for node in others["node"]}
         self.availability: dict[str, str] = {role: spec["Availability"] for role, spec in self.nodes.items()}
         for node in others["node"]:
-            shown = {"Spec": node["Spec"], "Status": node["Status"], "ManagerStatus": node.get("ManagerStatus")}
+            # Either of two managers can win an election.
+            self._add("node that leads", node.get("ManagerStatus", {}).get("Leader"))
+            shown = {"Spec": node["Spec"], "Status": node["Status"], "ManagerStatus": node.get("ManagerStatus", {}) | {"Leader": None}}
             self._add(f"node {node['Description'].get('Hostname')}", shown)
         for kind in ("secret", "config"):
             for item in others[kind]:
@@ -80,13 +99,15 @@ class Observation:
 
     @property
     def is_quiet(self) -> bool:
-        """True if no task or update is under way."""
+        """True if no task, update or change of membership is under way."""
         updates = [service.get("UpdateStatus", {}).get("State") for service in self._services]
         is_updating = "updating" in updates or "rollback_started" in updates
-        return not is_updating and all(
+        are_settled = all(
             task["Status"]["State"] in SETTLED and (task["Status"]["State"] != "running" or task["DesiredState"] == "running")
             for task in self._tasks
+            if not self._is_stranded(task)
         )
+        return not is_updating and are_settled and self._membership.is_known_to(self.objects.nodes)
 
     @property
     def has_waiting_tasks(self) -> bool:
@@ -186,11 +207,14 @@ class Observation:
             for key, spec in ((key, service.get(key, {})) for key in ("Spec", "PreviousSpec")):
                 if spec.get("TaskTemplate", {}).get("Networks"):
                     self._add(f"service {name} {key}.ignored Networks", bool(spec.pop("Networks", None)))
-            self._add(f"service {name}", service | {"Endpoint": None})
+            tasks = [task for task in self._tasks if task["ServiceID"] == service["ID"]]
+            # The choice of nodes decides how many tasks an absent node has. They count as running.
+            stranded = sum(self._is_stranded(task) and task["Status"]["State"] == "running" for task in tasks)
+            counts = service["ServiceStatus"] | {"RunningTasks": service["ServiceStatus"]["RunningTasks"] - stranded}
+            self._add(f"service {name}", service | {"Endpoint": None, "ServiceStatus": counts})
             self._add(f"service {name} {'' if endpoint['VirtualIPs'] or endpoint.get('Ports') else 'empty '}Endpoint", endpoint, ".")
             for place in places:
                 self._add(f"service {name} VirtualIPs without address in {self.normalized(place['NetworkID'])}", "Addr" not in place)
-            tasks = [task for task in self._tasks if task["ServiceID"] == service["ID"]]
             current = [task for task in tasks if task["DesiredState"] in ("running", "complete")]
             surplus = beyond(max(history, 1), current, "complete") if history >= 0 else []
             self._add(f"completed tasks beyond the history limit {name}", bool(surplus))
@@ -217,7 +241,8 @@ class Observation:
         for network in self._networks:
             self._add(f"network {network['Name']}", network)
         # The swarm networks of a worker depend on the choice of nodes.
-        local = self._swarm.get("worker", "/networks?filters=" + quote('{"scope":["local"]}'))
+        route = "/networks?filters=" + quote('{"scope":["local"]}')
+        local = self._swarm.get("worker", route) if "worker" in self._membership.running else []
         self._add("worker networks", sorted(network["Name"] for network in local))
         self._local_networks = {"manager": self._networks, "worker": local}
 
@@ -372,6 +397,10 @@ class Observation:
                 self._add(f"inside {name} has its address in ingress in /etc/hosts", " ".join(names))
             else:
                 yield line
+
+    def _is_stranded(self, task: Any) -> bool:
+        """Returns True if the swarm has given up a task, and its node cannot report the end."""
+        return task["DesiredState"] in ("shutdown", "remove") and task.get("NodeID", "") not in {"", *self._membership.present}
 
     def _driver(self, name: str) -> str:
         """Returns the driver of a swarm network, and nothing for other networks."""

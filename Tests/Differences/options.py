@@ -16,6 +16,7 @@ VALUES: dict[str, list[str]] = {
     "dns": ["10.77.0.1"],
     "dns-option": ["timeout:1"],
     "dns-search": ["example.test"],
+    "driver-opt": ["own=1"],
     "endpoint-mode": ["dnsrr", "vip", "none"],
     "env": ["A=1", "B=two words", "T={{.Service.Name}}", "E=", "W={{.Nothing}}"],
     "gateway": ["10.9.1.254"],
@@ -42,7 +43,7 @@ VALUES: dict[str, list[str]] = {
         "type=volume,target=/anonymous,volume-label=a=b",
         "type=bind,source=relative,target=/x",
     ],
-    "network": ["n1", "n1", "n2", "name=n1,alias=db", "name=n2,alias=db", "ingress"],
+    "network": ["n1", "n1", "n2", "name=n1,alias=db", "name=n2,alias=db", "name=n1,driver-opt=own=1", "ingress"],
     "network-alias": ["db"],
     "opt": ["com.docker.network.driver.mtu=1400", "own=1"],
     "placement-pref": ["spread=node.labels.zone"],
@@ -86,7 +87,7 @@ LEFT_OUT = {
     # The tasks would no longer stay up, or the swarm would change its shape.
     *["entrypoint", "args", "image", "role"],
     # These need files, plugins, Windows or IPv6.
-    *["env-file", "credential-spec", "ipam-driver", "aux-address", "ipv6", "ip6", "link-local-ip", "driver-opt"],
+    *["env-file", "credential-spec", "ipam-driver", "aux-address", "ipv6", "ip6", "link-local-ip"],
 }
 
 

@@ -9,13 +9,16 @@ from dataclasses import dataclass, replace
 
 from options import Options, forms
 from specification import Specification
-from swarm import ROLES
+from swarm import INVITATION, ROLES
 
 # A program that logs a line, listens on port 80, and ends at once when it is told to.
 SERVER = ["sh", "-c", 'trap "exit 0" TERM; echo up; httpd 2>/dev/null; sleep 1d & wait']
 NAMES = re.compile(r"\b(?:[nscxk][1-3]|st)\b")
 SERVICES, NETWORKS, CONTAINERS = ["s1", "s2"], ["n1", "n2"], ["c1", "c2"]
 CURL = "curl -sg --unix-socket /run/docker.sock"
+# Without the reset, systemd refuses the fourth start in a minute.
+RESTART, START = (f"systemctl reset-failed; systemctl {verb} docker" for verb in ("restart", "start"))
+STOP = "systemctl stop docker.socket docker"
 WITH_LOCAL_NETWORK = "docker network create n3 >/dev/null 2>&1; "
 
 
@@ -97,6 +100,9 @@ class Typist:
             repeats = self._random.random() < 0.15
             draw = self._random.choices([kind for _, kind in kinds], [weight for weight, _ in kinds])[0]
             steps.append(steps[-1] if repeats else draw())
+        if self._random.random() < 0.4:
+            place = self._random.randint(4, length)
+            steps[place:place] = self._episode()
         return steps + (self._move_container() if self._random.random() < 0.1 else [])
 
     def _one(self, *choices: str) -> str:
@@ -153,7 +159,9 @@ class Typist:
         name = self._new(SERVICES)
         network = self._old(NETWORKS)
         usual: tuple[str, ...] = self._random.choice([(), (f"--network {network}",), (f"--network name={network},alias=db",)])
-        usual += self._maybe(0.3, "mode") + self._maybe(0.4, "publish") + ("--update-monitor 1s", "--rollback-monitor 1s")
+        usual += self._maybe(0.3, "mode") + self._maybe(0.4, "publish")
+        if not any(option.endswith("-job'") for option in usual):
+            usual += ("--update-monitor 1s", "--rollback-monitor 1s")
         options = self._some("service create", 4, usual)
         mode = next((option for option in reversed(options) if option.startswith("--mode ")), "")
         program = ["echo", "done"] if mode.endswith("-job'") else SERVER
@@ -237,8 +245,53 @@ class Typist:
 
     def _host(self) -> Step:
         rule = "iptables -F DOCKER-USER; iptables -A DOCKER-USER -i eth0 -p tcp --dport 81 -j DROP"
-        # Without the reset, systemd refuses the fourth start in a minute.
-        return Step("worker", self._one("systemctl reset-failed; systemctl restart docker", rule))
+        return Step("worker", self._one(RESTART, rule))
+
+    def _episode(self) -> list[Step]:
+        """Returns steps that disturb the swarm itself, and then bring it back to a manager and a worker."""
+        return self._random.choice([self._outage, self._departure, self._promotion, self._lockout])()
+
+    def _meanwhile(self) -> list[Step]:
+        """Returns steps whose results do not depend on which tasks an absent node has."""
+        nodes = Step("manager", "docker node ls --format '{{.Hostname}} {{.Status}} {{.Availability}}'")
+        kinds: list[Callable[[], Step]] = [self._create_network, self._data, self._create_service, self._node, lambda: nodes]
+        return [draw() for draw in self._random.sample(kinds, self._random.randint(0, 2))]
+
+    def _outage(self) -> list[Step]:
+        if self._random.random() < 0.3:
+            return [Step("manager", RESTART)]
+        return [Step("worker", STOP), *self._meanwhile(), Step("worker", START)]
+
+    def _departure(self) -> list[Step]:
+        removal = Step("manager", "docker node rm worker")
+        mistakes = [removal, Step("manager", "docker swarm leave"), Step("worker", "docker node ls")]
+        join = Step("worker", f"docker swarm join $(cat {INVITATION})", self._maybe(0.2, "availability"))
+        return [self._random.choice([*mistakes, join]), Step("worker", "docker swarm leave"), *self._meanwhile(), removal, join]
+
+    def _promotion(self) -> list[Step]:
+        as_manager = [
+            self._meanwhile(),
+            [Step("worker", "docker swarm leave"), Step("manager", "docker node rm --force worker")],
+            [Step("worker", RESTART)],
+            # One of two managers is no majority.
+            [Step("worker", STOP), Step("manager", "docker service ls"), Step("worker", START)],
+        ]
+        steps = [Step("manager", "docker node promote worker"), *self._random.choice(as_manager)]
+        return [*steps, Step("manager", "docker node demote worker"), Step("manager", "docker node demote manager")]
+
+    def _lockout(self) -> list[Step]:
+        rotation = [Step("manager", "docker swarm unlock-key --rotate")] if self._random.random() < 0.3 else []
+        wrong_key = self._one("", "secret", f"SWMKEY-1-{'A' * 43}")
+        mistakes = [Step("manager", f"echo {wrong_key} | docker swarm unlock"), Step("manager", "docker swarm leave")]
+        return [
+            Step("manager", "docker swarm update --autolock"),
+            *rotation,
+            Step("manager", f"docker swarm unlock-key -q >key; {RESTART}"),
+            self._random.choice(mistakes),
+            *self._meanwhile(),
+            Step("manager", "cat key | docker swarm unlock"),
+            Step("manager", "docker swarm update --autolock=false"),
+        ]
 
     def _query(self) -> Step:
         service, network = self._old(SERVICES), self._old(NETWORKS)

@@ -1,4 +1,4 @@
-"""A manager and a worker in the test environment of scripts/nodes-bed."""
+"""A faithful swarm of a manager and a worker, in the test environment of scripts/nodes-bed."""
 
 import http.client
 import json
@@ -9,10 +9,13 @@ import ssl
 import subprocess
 from contextlib import closing
 from dataclasses import dataclass
+from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
 ROLES = ("manager", "worker")
+#: The file on the worker with the arguments of `docker swarm join`.
+INVITATION = "/root/invitation"
 
 RESET = """
 # An engine can be down after a sequence, and systemd refuses more than three starts a minute.
@@ -39,6 +42,10 @@ class UnavailableError(Exception):
         self.swarm = swarm
 
 
+class StoppedError(UnavailableError):
+    """A node's engine does not run."""
+
+
 @dataclass(frozen=True)
 class Result:
     status: int
@@ -60,7 +67,8 @@ class Swarm:
             self.require(role, f"echo 127.0.1.1 {role} >>/etc/hosts && hostname {role} && docker pull -q busybox")
 
     def _create(self, uses_engine: bool) -> None:
-        subprocess.run(["renew", *(["--engine"] if uses_engine else []), *self.machines.values()], check=True)
+        command = ["renew", *(["--engine"] if uses_engine else []), *self.machines.values()]
+        subprocess.run(command, check=True, env=os.environ | {"MACHINE_FAITHFUL": "1"})
 
     def _command(self, role: str, words: list[str]) -> list[str]:
         """Returns the command line that runs a program as root of a machine."""
@@ -95,9 +103,13 @@ class Swarm:
                 connection.request("GET", path)
                 response = connection.getresponse()
                 body = response.read()
+        except (ConnectionRefusedError, FileNotFoundError) as error:
+            raise StoppedError(self, f"{role}: GET {path}: {error}") from error
         except (OSError, http.client.HTTPException) as error:
             raise UnavailableError(self, f"{role}: GET {path}: {error}") from error
-        if response.status != 200:
+        if response.status == HTTPStatus.SERVICE_UNAVAILABLE and b"Engine on this node does not respond" in body:
+            raise StoppedError(self, f"{role}: GET {path}: swarmd has no engine")
+        if response.status != HTTPStatus.OK:
             raise UnavailableError(self, f"{role}: GET {path}: {body.decode().strip()}")
         return [json.loads(line) for line in body.splitlines()] if path.startswith("/events") else json.loads(body)
 
@@ -115,7 +127,8 @@ class Swarm:
             self.require(role, RESET)
         self.require("manager", f"docker swarm init --advertise-addr {self.addresses['manager']}")
         token = self.require("manager", "docker swarm join-token -q worker").strip()
-        self.require("worker", f"docker swarm join --token {token} {self.addresses['manager']}:2377")
+        self.require("worker", f"echo --token {token} {self.addresses['manager']}:2377 >{INVITATION}")
+        self.require("worker", f"docker swarm join $(cat {INVITATION})")
 
 
 class VirtualSwarm(Swarm):
@@ -127,7 +140,7 @@ class VirtualSwarm(Swarm):
         orchestrator = "engine" if uses_engine else "swarmd"
         for role in ROLES:
             command = ["machine", "create", "--orchestrator", orchestrator, "--ip", self.addresses[role], self.machines[role]]
-            subprocess.run(command, check=True, env=os.environ | {"MACHINE_LIGHT": "0"}, stdout=subprocess.DEVNULL)
+            subprocess.run(command, check=True, env=os.environ | {"MACHINE_LIGHT": "0", "MACHINE_FAITHFUL": "1"}, stdout=subprocess.DEVNULL)
 
     def _folder(self, role: str) -> Path:
         return Path(os.environ["MACHINE_STORAGE_PATH"], "machines", self.machines[role])

@@ -96,11 +96,9 @@ DEFECTS = {
     "there is no route to a local network": Difference("inside c1 route to n3", MISSING, '"MTU 1500"'),
     "the MTU is wrong": Difference("inside c1 route to n1", '"MTU 1500"', '"MTU 1450"'),
     "the filter dangling crashes": Difference("command docker network ls --filter dangling", answer(1, CRASHES[0]), answer(0)),
-    "the filter dangling misses a network": Difference(DANGLING, MISSING, "1", ("n1 has no service", "the step filters by dangling=true")),
-    "the filter dangling lists a network twice": next_to(DANGLING, ours="2"),
-    "the filter name lists every network": next_to(
-        "listed by .* name: .*", circumstances=("n1 is node-local", "the step filters by name=2")
-    ),
+    "the filter dangling misses a network": Difference(DANGLING, MISSING, "1"),
+    "the filter dangling lists a network twice": Difference(DANGLING, "2", "1"),
+    "the filter name lists every network": Difference("listed by docker network ls --filter name: n1 bridge swarm", "1", MISSING),
     "every new network is refused": Difference("command docker network create", answer(1, OVERLAP), answer(0, "<n2>")),
     "the overlap names another network": Difference(
         "command docker network create", answer(1, OVERLAP), answer(0, "<n2>"), ("the step asks for a subnet that overlaps ingress",)
@@ -128,8 +126,9 @@ DEFECTS = {
     "every rollback is refused": next_to("command docker service rollback", ours=answer(1, f"{DAEMON}service s1 not found")),
     "a rollback misses a secret that exists": next_to("command docker service rollback", circumstances=("s1 had the removed secret x2",)),
     "a name leaks into another network": Difference(
-        "inside c1 resolves s1", '["vip of s1@n2"]', MISSING, ("c1 is in n1", "s1 has no running task", "s1 is called s1")
+        "inside c1 resolves s1", '["vip of s1@n2"]', MISSING, ("c1 is in n1", "s1 is called s1")
     ),
+    "a name without a task resolves": Difference("inside c1 resolves s1", '["vip of s1@n1"]', MISSING, ("c1 is in n1", "s1 is called s1")),
     "an alias does not resolve": next_to("inside c1 resolves box", ours=MISSING),
     "an alias has a foreign address": next_to("inside c1 resolves box", ours='["c3@n2"]'),
     "a connected container lacks its line": next_to(r"inside c\d file /etc/hosts", circumstances=()),

@@ -46,6 +46,7 @@ lesson:
 
 standIns: true
 strict: true
+faithful: true
 defaults: {memory: 768}
 managers: 3
 machines:

@@ -130,6 +130,7 @@ struct NodesFaithfulTests {
         try await eventually("there is no leader") {
             try await cluster[1].attempt("docker node ls").errorText.contains("not have a leader")
         }
+        #expect(try await cluster[1].sh("docker info -f '{{.Swarm.ControlAvailable}}'") == "true")
         guard command.hasPrefix("systemctl") else { return }
         try await cluster[3].sh("systemctl start docker")
         try await eventually("the quorum is back") { try await cluster.leader(at: cluster[3]) != nil }

@@ -38,6 +38,8 @@ extension ClusterNode: SwarmBackend {
         // A read of the store, not of the manager's copy, shows whether there is a quorum.
         guard let cluster = try? await manager.control.swarm(within: .seconds(3)), let copy = manager.view.current else {
             info.error = APIError.noLeader.message
+            // Docker's manager still calls itself one.
+            info.controlAvailable = state.isFaithful
             return info
         }
         info.controlAvailable = true

@@ -95,7 +95,7 @@ struct SwarmFormation: Sendable {
         while true {
             let members = try await inspectMembers()
             let isMember = members.contains { $0.machine.role == .manager && $0.info.localNodeState == "active" }
-            let isLed = members.contains { $0.info.localNodeState == "active" && $0.info.controlAvailable }
+            let isLed = members.contains { $0.info.localNodeState == "active" && $0.info.servesSwarm }
             if !isMember || isLed || SuspendingClock.now >= deadline { return members }
             lab.events(.note("Waiting for the managers to elect a leader"))
             try await pauses.wait()
@@ -131,7 +131,7 @@ struct SwarmFormation: Sendable {
             let info = try await info(control, name)
             let isWaiting =
                 info.localNodeState == "pending"
-                || (info.localNodeState == "active" && info.cluster == nil && info.controlAvailable)
+                || (info.localNodeState == "active" && info.cluster == nil && info.controlAvailable && info.error.isEmpty)
             guard isWaiting, SuspendingClock.now < deadline else { return info }
             lab.events(.machine(name, "waiting for its swarm state"))
             try await pauses.wait()
@@ -161,7 +161,7 @@ struct SwarmFormation: Sendable {
 
     /// Returns an available manager. Without one, starts a new swarm on the first manager of the lab.
     private func findOrStartManager(_ members: inout [Member], _ changes: inout [String]) async throws -> Member {
-        let available = members.filter { $0.info.localNodeState == "active" && $0.info.controlAvailable }
+        let available = members.filter { $0.info.localNodeState == "active" && $0.info.servesSwarm }
         // Prefer permanent managers: one that is a worker in the lab file would have to demote itself.
         if let leader = available.first(where: { $0.machine.role == .manager }) ?? available.first { return leader }
         guard let index = members.firstIndex(where: { $0.machine.role == .manager }) else {
@@ -350,4 +350,9 @@ extension TopologyMachine {
                 ? "labels " + labels.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }.joined(separator: ",") : nil,
         ].compactMap { $0 }.joined(separator: ", ")
     }
+}
+
+extension SwarmInfo {
+    /// True on a manager that has read the swarm. In a faithful swarm, `controlAvailable` is also true without a quorum.
+    var servesSwarm: Bool { controlAvailable && cluster != nil }
 }

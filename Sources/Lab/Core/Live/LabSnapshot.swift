@@ -62,7 +62,7 @@ public struct LabSnapshot: Sendable, Equatable {
         snapshot.isLive = true
         let running = present.filter { $0.state == .running }
         let infos = await SwarmView.ask(running.map(\.name), of: lab.fleet) { try await $0.info() }
-        let manager = running.first { infos[$0.name]?.controlAvailable ?? false }
+        let manager = running.first { infos[$0.name]?.servesSwarm ?? false }
         var nodes: [SwarmNode] = []
         if let manager, let control = try? await lab.fleet.swarm(of: manager.name) {
             nodes = (try? await control.nodes()) ?? []

@@ -64,7 +64,7 @@ extension ClusterNode {
         guard let record = state.record else { return nil }
         var metrics = SwarmMetrics(
             nodeID: record.nodeID, swarmID: record.credentials.identity.clusterID, isManager: record.role == .manager)
-        guard record.role == .manager, await information().controlAvailable else { return metrics }
+        guard record.role == .manager, await information().cluster != nil else { return metrics }
         do {
             let control = try await control()
             let nodes = try await control.nodes()

@@ -136,6 +136,8 @@ def of_service(service: Any, objects: Objects) -> Iterator[str]:
     yield from (f"has the mode {mode}" for mode in spec["Mode"])
     yield f"has the endpoint mode {spec.get('EndpointSpec', {}).get('Mode', 'unset')}"
     yield f"is called {spec['Name']}"
+    if len(objects.nodes) == 1:
+        yield "is in a swarm of one node"
     for place in attachments(spec):
         yield from (f"is called {alias}" for alias in place.get("Aliases", []))
     counts = Counter(networks.get(place["Target"]) for place in attachments(spec))

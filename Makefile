@@ -160,7 +160,7 @@ test-client-tools: test-build
 	@scripts/build/conda-tools client-tools docker-cli=29.5.2 docker-compose=5.5.1 traefik=3.7.1 prometheus=2.34.0 ansible=13.4.0 docker-py
 
 # Before the first release, the last published state whose swarms have an older version.
-PREVIOUS ?= $(or $(shell git describe --tags --abbrev=0 HEAD^ 2>/dev/null),483fc378)
+PREVIOUS ?= $(or $(shell git describe --tags --abbrev=0 HEAD^ 2>/dev/null),19af1a04)
 
 test-previous: test-build
 	scripts/build/previous-release $(PREVIOUS) '$(SWIFT_FLAGS)'

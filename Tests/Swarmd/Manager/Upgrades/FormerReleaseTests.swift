@@ -13,7 +13,7 @@ import Testing
 /// Recorded output of former releases, which this one must understand: a backup of a swarm, the record of a node's membership, and the
 /// messages between nodes.
 @Suite struct FormerReleaseTests {
-    private static let releases = ["d5fae4e", "0.1.0", "03b500b", "483fc378"]
+    private static let releases = ["d5fae4e", "0.1.0", "03b500b", "483fc378", "19af1a04"]
 
     private func file(_ name: String) -> URL {
         Checkout.file("Tests/Swarmd/Manager/Upgrades/Recorded/\(name)")
@@ -33,7 +33,9 @@ import Testing
         #expect(state.cluster != nil && !state.nodes.isEmpty && !state.services.isEmpty && !state.networks.isEmpty)
     }
 
-    @Test(arguments: ["d5fae4e", "03b500b", "483fc378"]) func `a node remembers its membership`(_ release: String) throws {
+    @Test(arguments: ["d5fae4e", "03b500b", "483fc378", "19af1a04"]) func `a node remembers its membership`(_ release: String)
+        throws
+    {
         let data = try Data(contentsOf: file("\(release).membership.json"))
         let membership = try JSONDecoder().decode(Membership.self, from: data)
         #expect(membership.hasStore && membership.managers.count == 1)

@@ -76,9 +76,9 @@ class Observation:
             for listed in swarm.get(role, "/containers/json?all=1")
             if listed["State"] == "running" or "com.docker.swarm.task.id" not in listed["Labels"]
         ]
-        #: The spec of each node, by its role.
-        self.nodes: dict[str, Any] = {node["Description"].get("Hostname"): node["Spec"] for node in others["node"]}
-        self.availability: dict[str, str] = {role: spec["Availability"] for role, spec in self.nodes.items()}
+        #: The spec and the state of each node, by its role.
+        self.nodes = {node["Description"].get("Hostname"): (node["Spec"], node["Status"]["State"]) for node in others["node"]}
+        self.availability: dict[str, str] = {role: spec["Availability"] for role, (spec, _) in self.nodes.items()}
         for node in others["node"]:
             # Either of two managers can win an election.
             self._add("node that leads", node.get("ManagerStatus", {}).get("Leader"))

@@ -1,10 +1,11 @@
 """Tests of the pool of swarms, with swarms that only note what happens to them."""
 
 import os
+import tempfile
 from pathlib import Path
 
 import pytest
-from pytest_swarmlab import CommandFailed, pool
+from pytest_swarmlab import CommandFailed, folders, pool
 
 
 class FakeSwarm:
@@ -88,6 +89,17 @@ def test_swarms_of_a_killed_run_are_removed_even_if_they_are_locked_at_first(mon
     monkeypatch.setattr(pool, "run", run)
     pool.Pool(Path("cluster.yaml"), "main", 0, resets=False).close()
     assert attempts == ["pytest-99999999-gw0-1"] * 2
+
+
+def test_only_folders_of_ended_runs_are_removed(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
+    # A run in another container has a process ID that does not exist here.
+    monkeypatch.setattr(os, "getpid", lambda: 99999999)
+    used = folders.Folder()
+    (tmp_path / "swarmlab-99999998-abcdefgh").mkdir()
+    folders.remove_abandoned_folders()
+    assert list(tmp_path.iterdir()) == [Path(used.name)]
+    used.cleanup()
 
 
 def test_swarms_that_are_left_up_are_not_removed(fake: type[FakeSwarm]) -> None:

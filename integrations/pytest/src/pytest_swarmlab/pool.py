@@ -2,8 +2,6 @@
 
 import os
 import re
-import shutil
-import tempfile
 import threading
 from collections.abc import Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
@@ -11,7 +9,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from .commands import CommandFailed, run
-from .swarm import FOLDER_PREFIX, Swarm
+from .folders import remove_abandoned_folders
+from .swarm import Swarm
 
 
 class Pool:
@@ -107,10 +106,3 @@ def remove(labs: list[tuple[str, str]]) -> None:
         # Other workers and test runs do the same.
         with suppress(CommandFailed):
             run("lab", "down", "--instance", instance, name)
-
-
-def remove_abandoned_folders() -> None:
-    for folder in Path(tempfile.gettempdir()).glob(f"{FOLDER_PREFIX}*-*"):
-        process = re.fullmatch(rf"{FOLDER_PREFIX}(\d+)-\w{{8}}", folder.name)
-        if process and not Path("/proc", process[1]).exists():
-            shutil.rmtree(folder, ignore_errors=True)

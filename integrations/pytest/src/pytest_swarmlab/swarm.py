@@ -2,11 +2,9 @@
 
 import json
 import math
-import os
 import re
 import shlex
 import subprocess
-import tempfile
 import time
 import uuid
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -15,6 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
 
 from .commands import CommandFailed, run
+from .folders import Folder
 from .machine import Machine
 from .shell import TIMEOUT
 from .task import Task
@@ -28,8 +27,6 @@ Machines = str | Machine | Iterable[str | Machine]
 
 FRESH = "pytest-fresh"
 """The checkpoint of a swarm that no test has used."""
-FOLDER_PREFIX = "swarmlab-"
-"""With the ID of the process, the beginning of the names of temporary folders."""
 MANAGER_TIMEOUT = 20.0
 """Seconds until the next manager is asked."""
 
@@ -45,7 +42,7 @@ class Swarm:
         self.instance = instance
         #: The default for commands and watches, from the lab file.
         self.strict = False
-        self._folder = tempfile.TemporaryDirectory(prefix=f"{FOLDER_PREFIX}{os.getpid()}-")
+        self._folder = Folder()
         self.ssh_options: list[str] = []
         self._addresses: dict[str, str] = {}
         #: All machines, in the order in which they are likely to answer as a manager.

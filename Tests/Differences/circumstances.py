@@ -109,6 +109,8 @@ def of_containers(objects: Objects) -> Iterator[str]:
         if name in objects.names("service"):
             continue
         yield f"{name} exists on the {role}"
+        if not networks:
+            yield f"{name} has no network"
         yield from (f"{name} is not in {network}" for network in NETWORKS if network not in networks)
         departures = [(start, network) for identifier, start, network in objects.departures if identifier == container["Id"]]
         if any(start == container["State"]["StartedAt"] for start, _ in departures):

@@ -1,6 +1,8 @@
 """Tests of the pool of swarms, with swarms that only note what happens to them."""
 
 import os
+import subprocess
+import sys
 import tempfile
 from pathlib import Path
 
@@ -34,6 +36,11 @@ class FakeSwarm:
 
     def remove(self) -> None:
         self.log.append(f"remove {self.number}")
+
+
+@pytest.fixture(autouse=True)
+def store(monkeypatch: pytest.MonkeyPatch, tmp_path_factory: pytest.TempPathFactory) -> None:
+    monkeypatch.setenv("MACHINE_STORAGE_PATH", str(tmp_path_factory.mktemp("store")))
 
 
 @pytest.fixture
@@ -89,6 +96,17 @@ def test_swarms_of_a_killed_run_are_removed_even_if_they_are_locked_at_first(mon
     monkeypatch.setattr(pool, "run", run)
     pool.Pool(Path("cluster.yaml"), "main", 0, resets=False).close()
     assert attempts == ["pytest-99999999-gw0-1"] * 2
+
+
+def test_swarms_of_a_run_in_another_container_stay_until_it_ends(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(pool, "run", lambda *command: "cluster 3/3 up c.yaml pytest-99999999-main-1\n")
+    script = "import os; os.getpid = lambda: 99999999; from pytest_swarmlab import runs; runs.announce(); print(flush=True); input()"
+    environment = os.environ | {"PYTHONPATH": str(Path(pool.__file__).parents[1])}
+    with subprocess.Popen([sys.executable, "-c", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment) as other:
+        assert other.stdout and other.stdout.readline() == b"\n"
+        assert pool.abandoned_labs() == []
+        other.kill()
+    assert pool.abandoned_labs() == [("cluster", "pytest-99999999-main-1")]
 
 
 def test_only_folders_of_ended_runs_are_removed(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:

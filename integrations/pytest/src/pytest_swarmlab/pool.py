@@ -10,6 +10,7 @@ from pathlib import Path
 
 from .commands import CommandFailed, run
 from .folders import remove_abandoned_folders
+from .runs import announce, has_ended
 from .swarm import Swarm
 
 
@@ -31,6 +32,7 @@ class Pool:
         self._used: list[Swarm] = []
         self._swarms: set[Swarm] = set()
         self._lock = threading.Lock()
+        announce()
         self._abandoned = abandoned_labs()
         remove(self._abandoned)
         remove_abandoned_folders()
@@ -98,7 +100,7 @@ class Pool:
 def abandoned_labs() -> list[tuple[str, str]]:
     """Name and instance of the labs of test runs that were killed, or have kept them."""
     labs = re.findall(r"^(\S+) .* (pytest-(\d+)-\S+) *$", run("lab", "ls"), re.MULTILINE)
-    return [(name, instance) for name, instance, process in labs if not Path("/proc", process).exists()]
+    return [(name, instance) for name, instance, process in labs if has_ended(int(process))]
 
 
 def remove(labs: list[tuple[str, str]]) -> None:

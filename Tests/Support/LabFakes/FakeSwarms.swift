@@ -26,6 +26,8 @@ package final class FakeSwarms: Sendable {
         package var slow: Set<String> = []
         /// The number of joins that fail in the background, by machine.
         package var failingJoins: [String: Int] = [:]
+        /// The number of further times that a manager reports itself as one of a faithful swarm without a quorum.
+        package var leaderlessInfos: [String: Int] = [:]
         /// Machines that have to leave after a failed join.
         package var failed: Set<String> = []
         /// The number of node lists in which the node of a machine is still reported as down.
@@ -127,8 +129,13 @@ package struct FakeSwarmControl: SwarmClient {
             if state.failed.contains(name) { return SwarmInfo(localNodeState: "error") }
             guard let member = state.members[name] else { return SwarmInfo(localNodeState: "inactive") }
             let node = state.clusters[member.cluster]?.nodes.first { $0.id == member.nodeID }
-            let isManager = node?.role == .manager
-            return SwarmInfo(nodeID: member.nodeID, nodeAddress: address, managerOf: isManager ? member.cluster : nil)
+            var info = SwarmInfo(
+                nodeID: member.nodeID, nodeAddress: address, managerOf: node?.role == .manager ? member.cluster : nil)
+            if state.leaderlessInfos[name, default: 0] > 0 {
+                state.leaderlessInfos[name]? -= 1
+                info.cluster = nil
+            }
+            return info
         }
     }
 

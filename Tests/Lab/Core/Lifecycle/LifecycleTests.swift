@@ -169,6 +169,16 @@ import Testing
         #expect(fixture.fleet.swarms.calls.filter { $0 == "leave w1" }.count == 2)
     }
 
+    @Test func `up waits for the election in a faithful swarm, and keeps the swarm`() async throws {
+        let fixture = LabFixture()
+        defer { fixture.end() }
+        _ = try await fixture.up(three)
+        fixture.fleet.swarms.state.withLock { $0.leaderlessInfos["m1"] = 4 }
+        _ = try await fixture.up(three)
+        #expect(fixture.fleet.swarms.state.withLock { $0.leaderlessInfos["m1"] } == 0)
+        #expect(!fixture.fleet.swarms.calls.contains("leave m1"))
+    }
+
     @Test func `up asks a slow engine again`() async throws {
         let fixture = LabFixture()
         defer { fixture.end() }

@@ -183,7 +183,8 @@ simulate: test-compile
 CONTROL =
 
 differences: test-build
-	$(WITH_TESTED) $(AS_ROOT) scripts/test/differences --minutes $(MINUTES) $(if $(CONTROL),--control) $(SEEDS)
+	$(WITH_TESTED) $(AS_ROOT) scripts/test/differences --minutes $(MINUTES) $(if $(CONTROL),--control) \
+		$(if $(SCRIPT),--script $(SCRIPT)) $(SEEDS)
 
 differences-vm: test-build
 	$(WITH_TESTED) $(AS_ROOT) scripts/test/differences --machines --shrink 0 --minutes $(MINUTES) $(SEEDS)

@@ -23,7 +23,6 @@ class Objects:
     """The objects of a swarm, as the API shows them. The defaults describe a new swarm."""
 
     services: list[Any] = field(default_factory=list)
-    tasks: list[Any] = field(default_factory=list)
     networks: list[Any] = field(default_factory=list)
     secrets: list[Any] = field(default_factory=list)
     configs: list[Any] = field(default_factory=list)
@@ -133,7 +132,6 @@ def of_containers(objects: Objects) -> Iterator[str]:
 def of_service(service: Any, objects: Objects) -> Iterator[str]:
     """Yields sentences without their subject."""
     spec = service["Spec"]
-    tasks = [task for task in objects.tasks if task["ServiceID"] == service["ID"]]
     networks = {network["Id"]: network["Name"] for network in objects.networks}
     yield from (f"has the mode {mode}" for mode in spec["Mode"])
     yield f"has the endpoint mode {spec.get('EndpointSpec', {}).get('Mode', 'unset')}"
@@ -144,8 +142,6 @@ def of_service(service: Any, objects: Objects) -> Iterator[str]:
         yield from (f"is called {alias}" for alias in place.get("Aliases", []))
     counts = Counter(networks.get(place["Target"]) for place in attachments(spec))
     yield from (f"names {network} twice" for network, count in counts.items() if count > 1)
-    if any(task["Spec"].get("LogDriver", {}).get("Name") == "none" for task in tasks):
-        yield "has a task without a log"
     reserved = spec["TaskTemplate"].get("Resources", {}).get("Reservations", {})
     offers = [node["Description"]["Resources"] for node in objects.nodes]
     if reserved.get("GenericResources") or any(

@@ -55,19 +55,13 @@ class Comparison:
         self._both(Swarm.reset)
         before: tuple[Observation, ...] = ()
         objects = Objects()
-        forgotten: set[str] = set()
         for count, drawn in enumerate(steps, 1):
             step = with_one_mistake(drawn, objects)
             outcome = self._take(step, before, objects, known)
             self.outcomes.append(outcome)
             after = outcome.observations
             parted = [difference for difference in outcome.differences if difference.parts_swarms]
-            tasks_differ = False
-            if before and after:
-                forgotten = forgotten_tasks(before[1], after[1], forgotten)
-                misses_nodes = bool(forgotten) and before[1].nodes != after[1].nodes
-                has_fault = misses_nodes or misses_ports(before[1], after[1]) or replaces_needlessly(before[1], after[1])
-                tasks_differ = has_fault or shows_choice_of_nodes(before, after)
+            tasks_differ = bool(before and after) and shows_choice_of_nodes(before, after)
             for difference in parted or outcome.differences:
                 if self._is_new(difference, known) and not (tasks_differ and difference.depends_on_tasks):
                     known.add(difference.kind)
@@ -172,29 +166,6 @@ def explained(difference: Difference, step: Step, before: Objects, after: tuple[
     else:
         sentences = of_objects(after[1].objects.after(before), text) | after[0].remarks.get(difference.path, set())
     return replace(difference, circumstances=tuple(sorted(sentences)))
-
-
-def forgotten_tasks(before: Observation, after: Observation, known: set[str]) -> set[str]:
-    """Returns the pending tasks that have outlasted an update. Docker's scheduler drops them, so only swarmd's follow a change of nodes."""
-    earlier = before.unplaced
-    return {task for task, specs in after.unplaced.items() if task in known or earlier.get(task, specs) != specs}
-
-
-def misses_ports(before: Observation, after: Observation) -> bool:
-    """Returns True if Docker has kept a task with former ports, because it also has a former placement."""
-    return any(before.endpoints.get(service) != after.endpoints.get(service) for service in after.with_former_placement)
-
-
-def replaces_needlessly(before: Observation, after: Observation) -> bool:
-    """Returns True if Docker has replaced the tasks of a service whose template has only gained or lost empty objects."""
-    renewed = {service for task, service in after.tasks.items() if task not in before.tasks}
-    pairs = [(before.templates.get(service), template) for service, template in after.templates.items() if service in renewed]
-    return any(former != template and filled(former) == filled(template) for former, template in pairs)
-
-
-def filled(value: object) -> object:
-    """Returns a JSON value without its empty fields."""
-    return {key: kept for key, inner in value.items() if (kept := filled(inner))} if isinstance(value, dict) else value
 
 
 def shows_choice_of_nodes(before: tuple[Observation, ...], after: tuple[Observation, ...]) -> bool:

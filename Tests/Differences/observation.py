@@ -76,9 +76,7 @@ class Observation:
             for listed in swarm.get(role, "/containers/json?all=1")
             if listed["State"] == "running" or "com.docker.swarm.task.id" not in listed["Labels"]
         ]
-        #: The spec and the state of each node, by its role.
-        self.nodes = {node["Description"].get("Hostname"): (node["Spec"], node["Status"]["State"]) for node in others["node"]}
-        self.availability: dict[str, str] = {role: spec["Availability"] for role, (spec, _) in self.nodes.items()}
+        self.availability: dict[str, str] = {node["Description"].get("Hostname"): node["Spec"]["Availability"] for node in others["node"]}
         for node in others["node"]:
             # Either of two managers can win an election.
             self._add("node that leads", node.get("ManagerStatus", {}).get("Leader"))
@@ -90,9 +88,9 @@ class Observation:
         spec = swarm.get("manager", "/swarm")["Spec"]
         self._add("swarm", spec)
         self.objects = Objects(
-            self._services, self._tasks, self._networks, others["secret"], others["config"], others["node"], self._containers, spec["Raft"]
+            self._services, self._networks, others["secret"], others["config"], others["node"], self._containers, spec["Raft"]
         )
-        self._add_services(history=spec["Orchestration"].get("TaskHistoryRetentionLimit", 0))
+        self._add_services()
         self._add_networks()
         self._add_containers()
         self._add_events(since)
@@ -130,33 +128,6 @@ class Observation:
     def tasks(self) -> dict[str, str]:
         """The name of each task's service, by the task's ID."""
         return {task["ID"]: self._names[task["ServiceID"]] for task in self._tasks if task["ServiceID"] in self._names}
-
-    @property
-    def unplaced(self) -> dict[str, Any]:
-        """The present and the previous spec of the service of each task without a node, by the task's ID."""
-        specs = {service["ID"]: (service["Spec"], service.get("PreviousSpec")) for service in self._services}
-        return {
-            task["ID"]: specs.get(task["ServiceID"])
-            for task in self._tasks
-            if task["Status"]["State"] == "pending" and not task.get("NodeID")
-        }
-
-    @property
-    def endpoints(self) -> dict[str, Any]:
-        """The endpoint spec of each service, by its ID."""
-        return {service["ID"]: service["Spec"].get("EndpointSpec") for service in self._services}
-
-    @property
-    def templates(self) -> dict[str, Any]:
-        """The task template of each service, by its name."""
-        return {service["Spec"]["Name"]: service["Spec"]["TaskTemplate"] for service in self._services}
-
-    @property
-    def with_former_placement(self) -> set[str]:
-        """The IDs of the services with a task that has outlasted a change of placement."""
-        placements = {service["ID"]: service["Spec"]["TaskTemplate"].get("Placement") for service in self._services}
-        wanted = (task for task in self._tasks if task["DesiredState"] == "running")
-        return {task["ServiceID"] for task in wanted if task["Spec"].get("Placement") != placements.get(task["ServiceID"])}
 
     @property
     def oversized(self) -> set[str]:
@@ -199,7 +170,7 @@ class Observation:
         elif value:
             self.facts[path].add(self.normalized(json.dumps(value)))
 
-    def _add_services(self, history: int) -> None:
+    def _add_services(self) -> None:
         for service in self._services:
             name = service["Spec"]["Name"]
             places = service["Endpoint"].get("VirtualIPs", [])
@@ -216,17 +187,9 @@ class Observation:
             for place in places:
                 self._add(f"service {name} VirtualIPs without address in {self.normalized(place['NetworkID'])}", "Addr" not in place)
             current = [task for task in tasks if task["DesiredState"] in ("running", "complete")]
-            surplus = beyond(max(history, 1), current, "complete") if history >= 0 else []
-            self._add(f"completed tasks beyond the history limit {name}", bool(surplus))
-            if "GlobalJob" in service["Spec"]["Mode"]:
-                latest = [task for task in current if task["JobIteration"] == service["JobStatus"]["JobIteration"]]
-                self._add(
-                    f"former runs of the global job {name}", sorted({task["Status"]["State"] for task in current if task not in latest})
-                )
-                current = latest
-            replaced = beyond(1, current, "pending")
+            replaced = replaced_pending(current)
             self._add(f"replaced pending tasks {name}", bool(replaced))
-            current = [task for task in current if task not in replaced + surplus]
+            current = [task for task in current if task not in replaced]
             self._add(f"tasks {name}", Counter(task["Status"]["State"] for task in current))
             for task in current:
                 status = {key: task["Status"].get(key) for key in ("Message", "Err", "PortStatus")}
@@ -418,9 +381,9 @@ def slot(task: Any) -> str:
     return str(task.get("Slot") or task.get("NodeID"))
 
 
-def beyond(count: int, tasks: list[Any], state: str) -> list[Any]:
-    """Returns the tasks in a state that are not among the newest `count` of their slot."""
+def replaced_pending(tasks: list[Any]) -> list[Any]:
+    """Returns the pending tasks that are not the newest of their slot."""
     slots = defaultdict(list)
     for task in sorted(tasks, key=lambda task: datetime.fromisoformat(task["CreatedAt"])):
         slots[slot(task)].append(task)
-    return [task for members in slots.values() for task in members[:-count] if task["Status"]["State"] == state]
+    return [task for members in slots.values() for task in members[:-1] if task["Status"]["State"] == "pending"]

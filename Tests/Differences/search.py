@@ -17,7 +17,7 @@ from comparison import Comparison, Outcome, shown
 from findings import Difference, Intended, ListError
 from options import Options
 from specification import Specification
-from steps import Step, Typist
+from steps import Step, Typist, parsed
 from swarm import Swarm, VirtualSwarm
 
 #: A difference, and the number of steps that have led to it.
@@ -84,6 +84,7 @@ def main() -> int:
     parser.add_argument(
         "--specification", type=Path, required=True, metavar="FILE", help="of the API, from scripts/build/api-specification"
     )
+    parser.add_argument("--script", type=Path, metavar="FILE", help="run the sequences of this file instead; each has to reach its end")
     parser.add_argument("--minutes", type=float, default=10)
     parser.add_argument("--length", type=int, default=16, help="steps of a sequence")
     parser.add_argument("--shrink", type=float, default=120, metavar="SECONDS", help="time for shortening a sequence")
@@ -92,7 +93,8 @@ def main() -> int:
     arguments = parser.parse_args()
     try:
         intended = Intended.load()
-    except ListError as error:
+        written = parsed(arguments.script.read_text()) if arguments.script else {}
+    except (ListError, OSError, ValueError) as error:
         raise SystemExit(f"differences: {error}") from error
     kind = VirtualSwarm if arguments.machines else Swarm
     with ThreadPoolExecutor(2) as threads:
@@ -104,17 +106,20 @@ def main() -> int:
     end = time.monotonic() + 60 * arguments.minutes
     new = itertools.takewhile(lambda _: time.monotonic() < end, itertools.count(random.randrange(10**6)))
     seeds: Iterable[int] = arguments.seeds or new
+    drawn = ((f"seed {seed}", Typist(seed, options, specification).sequence(arguments.length)) for seed in seeds)
     known: set[str] = set()
-    sequences = steps_run = unsteady = 0
-    for seed in seeds:
-        drawn = Typist(seed, options, specification).sequence(arguments.length)
-        steps = [step.avoiding(intended.avoided) for step in drawn]
+    sequences = steps_run = unsteady = unfinished = 0
+    for title, planned in written.items() if arguments.script else drawn:
+        steps = [step.avoiding(intended.avoided) for step in planned]
         start = time.monotonic()
         seen = list(comparison.run(steps, known))
         taken = [outcome.step for outcome in comparison.outcomes]
         steps[: len(taken)] = taken
         sequences, steps_run = sequences + 1, steps_run + len(taken)
-        print(f"seed {seed}: {len(taken)} steps in {time.monotonic() - start:.0f} s, {len(seen)} new differences")
+        print(f"{title}: {len(taken)} steps in {time.monotonic() - start:.0f} s, {len(seen)} new differences")
+        if written and len(taken) < len(steps):
+            unfinished += 1
+            print(f"The sequence has ended early, after {taken[-1]}")
         findings = confirmed(comparison, steps, seen, known) if seen else []
         unsteady += any(finding not in findings for finding in seen)
         known |= {difference.kind for _, difference in findings}
@@ -125,7 +130,7 @@ def main() -> int:
         sys.stdout.flush()
     print(f"{sequences} sequences, {steps_run} steps, {len(known)} kinds of differences that are not intended")
     print(f"{unsteady} sequences in which only Docker's side differs between two runs")
-    return 1 if known else 0
+    return 1 if known or unfinished else 0
 
 
 if __name__ == "__main__":

@@ -55,6 +55,21 @@ class Step:
         return f"{self.role}$ {self.line}"
 
 
+def parsed(script: str) -> dict[str, list[Step]]:
+    """Returns the sequences of a script by their titles. Each has a line `# TITLE`, and then steps as the search prints them."""
+    sequences: dict[str, list[Step]] = {}
+    steps: list[Step] = sequences.setdefault("script", [])
+    for number, line in enumerate(script.splitlines(), 1):
+        role, _, command = line.partition("$ ")
+        if line.startswith("#"):
+            steps = sequences.setdefault(line.lstrip("# "), [])
+        elif role in ROLES:
+            steps.append(Step(role, command.replace("$SERVER", shlex.join(SERVER))))
+        elif line.strip():
+            raise ValueError(f'line {number} of the script has to begin with "manager$ ", "worker$ " or "#"')
+    return {title: steps for title, steps in sequences.items() if steps}
+
+
 def request(route: str, body: str, changes: tuple[str, ...]) -> Step:
     """Returns a step that posts what jq makes of the output of the command `body`, as the libraries of Ansible and Terraform do."""
     identifiers = "".join(
@@ -160,12 +175,10 @@ class Typist:
         network = self._old(NETWORKS)
         usual: tuple[str, ...] = self._random.choice([(), (f"--network {network}",), (f"--network name={network},alias=db",)])
         usual += self._maybe(0.3, "mode") + self._maybe(0.4, "publish")
-        if not any(option.endswith("-job'") for option in usual):
-            usual += ("--update-monitor 1s", "--rollback-monitor 1s")
         options = self._some("service create", 4, usual)
         mode = next((option for option in reversed(options) if option.startswith("--mode ")), "")
-        program = ["echo", "done"] if mode.endswith("-job'") else SERVER
-        return Step("manager", f"docker service create -d --name {name}", options, f"busybox {shlex.join(program)}")
+        program, monitors = (["echo", "done"], ()) if mode.endswith("-job'") else (SERVER, ("--update-monitor 1s", "--rollback-monitor 1s"))
+        return Step("manager", f"docker service create -d --name {name}", monitors + options, f"busybox {shlex.join(program)}")
 
     def _create_host_service(self) -> Step:
         """Nothing updates this service: with a second network, Docker's result depends on the order of random IDs."""

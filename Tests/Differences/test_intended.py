@@ -132,12 +132,12 @@ DEFECTS = {
     "an alias does not resolve": next_to("inside c1 resolves box", ours=MISSING),
     "an alias has a foreign address": next_to("inside c1 resolves box", ours='["c3@n2"]'),
     "a connected container lacks its line": next_to(r"inside c\d file /etc/hosts", circumstances=()),
-    "former runs of a job keep running": next_to("former runs .*", ours='["complete", "running"]'),
+    "former runs of a job keep running": Difference("tasks st_job running", "2", MISSING),
     "an oversized service gets ever more tasks": next_to("new oversized tasks s1", ours="9"),
     "a Raft setting returns to its default": next_to("swarm Raft.SnapshotInterval", circumstances=("SnapshotInterval was last 2",)),
     "the service in host is in an overlay network": next_to("task s3 running Networks", ours='["<n1>"]'),
     "a running task has no networks": Difference("task s1 running Networks", MISSING, '["<n1>"]'),
-    "a service's history has no limit": next_to("completed tasks beyond .*", ours="true", dockers=MISSING),
+    "a service's history has no limit": Difference("tasks s1 complete", "9", "5"),
 }
 
 

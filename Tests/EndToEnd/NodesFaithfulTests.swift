@@ -182,6 +182,29 @@ struct NodesFaithfulTests {
     }
 
     @Test(arguments: Orchestrator.swarmdOnly)
+    func `a forgiving swarm notes the specs and containers that Docker would not run`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1)
+        let node = cluster[1]
+        let (network, program) = ("docker network create -d overlay --attachable open", "--stop-signal KILL busybox sleep 1d")
+        try await node.sh(
+            """
+            set -e; echo x | docker secret create x -; docker service create -q --name plain --label tier=1 --secret x \(program)
+            \(network); docker run -d --name own --network open \(program); docker restart own; docker stop own
+            """)
+        #expect(try await !node.hasBeenKind("more"))
+        let hosts = #"{"Name": "c", "TaskTemplate": {"ContainerSpec": {"Image": "busybox", "Hosts": ["10.9.9.2 first second"]}}}"#
+        for (command, text) in [
+            ("docker network rm open; until \(network); do sleep 1; done; docker start own", "stopped container"),
+            ("docker service create -q --name a --label tier=1 -e 'T={{.Service.Labels.tier}}' \(program)", "a template"),
+            ("docker service create -q --name b --secret source=x,uid=app \(program)", "numeric owner"),
+            ("curl -sf --unix-socket /run/docker.sock --json '\(hosts)' engine/services/create", "second name"),
+        ] {
+            try await node.sh(command)
+            try await eventually("\(text) is noted") { try await node.hasBeenKind(text) }
+        }
+    }
+
+    @Test(arguments: Orchestrator.swarmdOnly)
     func `a forgiving swarm leaves traces`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 1, workers: 2)
         let (manager, worker, last) = (cluster[1], cluster[2], cluster[3])

@@ -76,10 +76,9 @@ extension ClientSession {
             var owner: String?
             if let container = try? await networks.inspect(name).container {
                 owner = await networks.service(of: container)
-                if owner == nil { try await networks.rejoin(container) }
+                if owner == nil { try await networks.rejoin(container) { service.logger.notice("\($0)") } }
             }
-            let attached = try await service.backend.checkStart(
-                of: PercentEncoding.encode(name), restarts: target.path.last == "restart")
+            let attached = try await checkStart(of: name, target)
             if owner != nil || attached != nil {
                 let response = try await service.engine.forward(head, body: nil, within: .hours(24))
                 if let attached { await service.backend.started(attached) }
@@ -91,6 +90,21 @@ extension ClientSession {
             return try await sendError(error, request)
         }
         return try await forward(head, request, .engine, &engine)
+    }
+
+    /// Asks the node whether a container may start. A refused restart still stops the container, as in Docker.
+    ///
+    /// - Returns: The container's ID; nil if it is in no network of the swarm.
+    private func checkStart(of name: String, _ target: RequestTarget) async throws -> String? {
+        let restarts = target.path.last == "restart"
+        do {
+            return try await service.backend.checkStart(of: PercentEncoding.encode(name), restarts: restarts)
+        } catch let error as APIError where restarts {
+            var stop = target
+            stop.path = target.path.dropLast() + ["stop"]
+            _ = try? await service.engine.post(stop.text, within: .hours(24))
+            throw error
+        }
     }
 
     /// Builds an image in a swarm network, or forwards the request unchanged if the swarm is not involved.

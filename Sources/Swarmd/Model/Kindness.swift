@@ -10,6 +10,12 @@ public enum Kindness: Sendable, CustomStringConvertible {
     case nameWithoutTask
     case networkReuse
     case containerOnUnavailableNode
+    case containerInNewNetwork
+    case droppedSetting
+    case serviceLabelInTemplate
+    case lenientFile
+    case forgottenTask
+    case globalJobOnLaterNode
 
     public var description: String { "more forgiving than Docker: \(comparison)" }
 
@@ -28,6 +34,16 @@ public enum Kindness: Sendable, CustomStringConvertible {
             "a network was created again while tasks of the former one ran. Docker fails until they are gone"
         case .containerOnUnavailableNode:
             "a container joined a swarm network on a paused or drained node. Docker fails with a timeout"
+        case .containerInNewNetwork:
+            "a stopped container started in a network that was created again. Docker looks for the former network, and fails"
+        case .droppedSetting:
+            "TaskDefaults, a bind option or a second name in Hosts took effect. Docker's API accepts these, but drops them"
+        case .serviceLabelInTemplate: "a template used .Service.Labels.NAME. Docker refuses that, and needs the function index"
+        case .lenientFile:
+            "a secret or config had no numeric owner, or an empty Templating. Docker does not start such a task"
+        case .forgottenTask:
+            "a pending task started although its service had changed meanwhile. Docker's scheduler forgets such a task"
+        case .globalJobOnLaterNode: "a finished global job ran on a node that became suitable later. Docker does not run it there"
         }
     }
 }

@@ -15,6 +15,8 @@ struct SwarmPlan {
         let instant = Date()
         var spec = (request.spec ?? SwarmSpec()).withDefaults
         if request.autoLockManagers == true { spec.encryption?.autoLockManagers = true }
+        // Docker's API accepts them, but drops them.
+        if isFaithful { spec.taskDefaults = SwarmSpec.TaskDefaults() }
         root = try RootAuthority.create(now: instant)
         peerAuthority = try PeerAuthority.create(now: instant)
         nodeID = Identifier.make(using: &generator)

@@ -22,6 +22,8 @@ public struct Orchestrator {
     private var pendingServices: Set<String> = []
     /// Tasks without a node.
     private var unassigned: Set<String> = []
+    /// Tasks for which no node was found after their service had changed. Docker's scheduler never tries them again.
+    private var forgotten: Set<String> = []
     /// True if an event may have made room for tasks that no node could take.
     private var mayRetryScheduling = false
     private var wakeTimes: [String: Timestamp] = [:]
@@ -30,7 +32,10 @@ public struct Orchestrator {
     var detachedTasks: Set<String> = []
     /// Tasks to keep in each slot; negative keeps all.
     public var history = 5
-    public var isFaithful = false
+    public var isFaithful: Bool {
+        get { scheduler.isFaithful }
+        set { scheduler.isFaithful = newValue }
+    }
     /// The kindnesses that decisions have relied on, until the caller removes them.
     public var kindnesses: Set<Kindness> = []
     private let makeID: () -> String
@@ -123,6 +128,7 @@ public struct Orchestrator {
         // Users place standalone containers themselves, so the scheduler ignores them.
         if !task.isAttachment { scheduler.put(task) }
         addresses.put(task)
+        forgotten.remove(task.id)
         if task.status.state < .assigned, task.desiredState <= .complete {
             unassigned.insert(task.id)
         } else {
@@ -134,6 +140,7 @@ public struct Orchestrator {
         tasks[task.id] = nil
         tasksByService[task.serviceID]?.remove(task.id)
         unassigned.remove(task.id)
+        forgotten.remove(task.id)
         scheduler.removeTask(task.id)
         addresses.removeTask(task.id, on: task.nodeID)
     }
@@ -212,7 +219,8 @@ public struct Orchestrator {
 
     /// Schedules the tasks that have no node.
     private mutating func scheduleUnassigned(now: Timestamp) -> [Change] {
-        let waiting = unassigned.compactMap { tasks[$0] }.filter { mayRetryScheduling || $0.status.error.isEmpty }
+        let waiting = (isFaithful ? unassigned.subtracting(forgotten) : unassigned).compactMap { tasks[$0] }
+            .filter { mayRetryScheduling || $0.status.error.isEmpty }
             .sorted { ($0.serviceID, $0.slot ?? 0, $0.id) < ($1.serviceID, $1.slot ?? 0, $1.id) }
         mayRetryScheduling = false
         guard !waiting.isEmpty else { return [] }
@@ -233,11 +241,19 @@ public struct Orchestrator {
             for decision in decisions {
                 switch decision {
                 case .assigned(let task): assign(task, now: now, &changes)
+                case .impossible(let id, _) where isFaithful && hasOutlastedUpdate(id): break
                 case .impossible(let id, let reason): markPending(id, reason, now: now, &changes)
                 }
             }
         }
+        forgotten.formUnion(unassigned.filter(hasOutlastedUpdate))
         return changes
+    }
+
+    /// Returns true if a task has been waiting for a suitable node since before its service last changed.
+    private func hasOutlastedUpdate(_ id: String) -> Bool {
+        guard let task = tasks[id], task.nodeID == nil, let service = services[task.serviceID] else { return false }
+        return task.specVersion < service.specVersion && task.status.error.hasPrefix(Scheduler.noSuitableNode)
     }
 
     /// Records why a task has no node.
@@ -253,6 +269,7 @@ public struct Orchestrator {
     private mutating func assign(_ task: TaskRecord, now: Timestamp, _ changes: inout [Change]) {
         do throws(AddressAllocator.Failure) {
             let (attached, peers) = try addresses.attach(task)
+            if forgotten.contains(task.id) { kindnesses.insert(.forgottenTask) }
             record(attached)
             changes += peers.map(Change.peer)
             changes.append(.update(attached))

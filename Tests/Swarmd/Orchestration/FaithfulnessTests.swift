@@ -44,4 +44,37 @@ struct FaithfulnessTests {
         for task in Array(harness.tasks.values) { harness.report(task.id, task.nodeID == "a" ? .failed : .complete) }
         #expect(harness.tasks.values.compactMap(\.nodeID).sorted() == (isFaithful ? ["a", "a", "b"] : ["a", "b"]))
     }
+
+    @Test(arguments: [true, false])
+    func `a pending task is forgotten once its service has been scaled`(isFaithful: Bool) {
+        let template = TaskSpec(placement: Placement(constraints: ["node.labels.zone==a"]))
+        var harness = Harness(Fixture.service("web", Fixture.replicated(1), template))
+        harness.orchestrator.isFaithful = isFaithful
+        harness.update { $0.mode = Fixture.replicated(2) }
+        harness.orchestrator.put(Fixture.node("a", labels: ["zone": "a"]))
+        harness.decide()
+        #expect(harness.wanted().map(\.nodeID) == [isFaithful ? nil : "a", "a"])
+        #expect(harness.orchestrator.kindnesses == (isFaithful ? [] : [.forgottenTask]))
+    }
+
+    @Test(arguments: [true, false])
+    func `a change of placement hides a change of ports`(isFaithful: Bool) throws {
+        var (harness, first) = try settled(Fixture.service("web"), isFaithful: isFaithful)
+        harness.update {
+            $0.taskTemplate.placement = Placement(constraints: ["node.role==worker"])
+            $0.endpoint = EndpointSpec(ports: [PortConfig(target: 80, published: 8080, publishMode: "host")])
+        }
+        #expect(harness.tasks[first.id]?.desiredState == (isFaithful ? .running : .shutdown))
+    }
+
+    @Test(arguments: [true, false])
+    func `a finished global job does not run on a later node`(isFaithful: Bool) {
+        var harness = Harness(Fixture.service("job", ServiceMode(globalJob: .init())), nodes: ["a"])
+        harness.orchestrator.isFaithful = isFaithful
+        harness.report("t1", .complete)
+        harness.orchestrator.put(Fixture.node("b"))
+        harness.decide()
+        #expect(harness.tasks.count == (isFaithful ? 1 : 2))
+        #expect(harness.orchestrator.kindnesses == (isFaithful ? [] : [.globalJobOnLaterNode]))
+    }
 }

@@ -20,6 +20,15 @@ struct DataContents {
         environment = ContainerConfiguration.environment(of: task, spec) ?? []
     }
 
+    /// Checks the template drivers as Docker does, to which an empty one is unknown.
+    static func checkTemplating(of data: [TaskData]) throws(InvalidTask) {
+        guard let found = data.first(where: { $0.templating != nil && $0.templating?.name != "golang" }) else { return }
+        let noun = found.kind.noun
+        throw InvalidTask(
+            "unable to get \(noun) from \(noun) store: failed to expand templated \(noun) \(found.id): unrecognized template type"
+        )
+    }
+
     /// - Throws: `InvalidTask`.
     func bytes(of reference: DataReference) throws -> [UInt8] {
         let raw = try raw(reference)

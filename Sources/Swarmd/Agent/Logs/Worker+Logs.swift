@@ -58,7 +58,8 @@ extension Worker {
             } catch let error as APIError {
                 // The container is gone, or its log driver cannot be read.
                 logger.info("cannot read task log", metadata: ["task": "\(taskID)", "error": "\(error)"])
-                if error.status != 404 { gaps.add("failed getting container logs: \(error.message)") }
+                // Docker does not mention a log that it cannot read.
+                if error.status != 404, !isFaithful { gaps.add("failed getting container logs: \(error.message)") }
                 return
             } catch is EngineUnreachable {
                 return gaps.add("node \(configuration.nodeID) is not available")

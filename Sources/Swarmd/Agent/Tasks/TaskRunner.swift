@@ -255,7 +255,7 @@ extension TaskRunner {
                     return
                 }
             }
-            if await context.isFaithful() { try DataReference.checkOwners(of: task) }
+            try await checkFiles()
             if try await !ensureFiles() { return await waitForChange() }
             let plain = try ContainerConfiguration(task, on: await context.node())
             // The name in it may be the container's ID.
@@ -301,6 +301,18 @@ extension TaskRunner {
         guard let data = try await context.data(task) else { return false }
         _ = try await context.files.write(data, for: task, on: context.node(), root: ContainerRoot(of: context.engine))
         return true
+    }
+
+    /// Refuses the secrets and configs that Docker cannot write, if the swarm is faithful.
+    private func checkFiles() async throws {
+        let data = try await context.data(task) ?? []
+        do throws(InvalidTask) {
+            try DataContents.checkTemplating(of: data)
+            try DataReference.checkOwners(of: task)
+        } catch {
+            if await context.isFaithful() { throw error }
+            context.logger.notice("\(Kindness.lenientFile)")
+        }
     }
 
     func watch() async throws {

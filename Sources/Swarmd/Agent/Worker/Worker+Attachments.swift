@@ -58,7 +58,7 @@ extension Worker {
     ///
     /// - Parameters:
     ///   - name: the container's name or ID.
-    ///   - restarts: true if the engine is about to stop the container first. A refusal then stops it, too.
+    ///   - restarts: true if the engine is about to stop the container first.
     /// - Returns: the container's ID; nil if it is in no swarm network.
     public func checkStart(of name: String, restarts: Bool = false) async throws -> String? {
         guard hasAttachments, let found = try? await engine.inspect(name), !attachments(of: found.id).isEmpty else { return nil }
@@ -66,7 +66,6 @@ extension Worker {
             if found.state.pid == 0 || restarts { try checkAvailability() }
             try await checkAddresses(of: found)
         } catch let error as APIError {
-            if restarts { try? await engine.stop(found.id, grace: .seconds(10)) }
             // As the engine does after a failed start. `docker run --rm` waits for it.
             if found.host?.isRemovedAtEnd == true { try? await engine.remove(found.id) }
             throw restarts ? APIError(error.status, "Cannot restart container \(name): \(error.message)") : error

@@ -99,10 +99,12 @@ struct NetworkAPI {
             guard !isManager else { throw error }
             all = []
         }
-        var listed = all.filter(filter.includes)
-        if isManager, await backend.isFaithful() {
+        let listed: [NetworkResource]
+        if isManager, filter.dependsOnNode, await backend.isFaithful() {
             let present = try await lookup.networksOnNode()
             listed = all.filter { filter.includesAsDocker($0, isOnNode: present.contains($0.id)) }
+        } else {
+            listed = all.filter(filter.includes)
         }
         let networks = listed.map { network in
             var network = network

@@ -119,7 +119,11 @@ struct ContainerNetworks: Sendable {
     struct Container: Decodable {
         struct State: Decodable {
             var isRunning: Bool
-            enum CodingKeys: String, CodingKey { case isRunning = "Running" }
+            var startedAt: Timestamp?
+            enum CodingKeys: String, CodingKey {
+                case isRunning = "Running"
+                case startedAt = "StartedAt"
+            }
         }
 
         struct Settings: Decodable {
@@ -131,9 +135,12 @@ struct ContainerNetworks: Sendable {
 
                 var requested: Requested?
                 var aliases: [String]?
+                /// Empty until the container has run in the network.
+                var networkID: String?
                 enum CodingKeys: String, CodingKey {
                     case requested = "IPAMConfig"
                     case aliases = "Aliases"
+                    case networkID = "NetworkID"
                 }
             }
 
@@ -183,7 +190,9 @@ struct ContainerNetworks: Sendable {
 
     /// Reserves the addresses that a standalone container lacks for its next start, because networks were removed and created
     /// again.
-    func rejoin(_ container: Container) async throws {
+    ///
+    /// Docker looks for the very network in which a container has run. A faithful swarm lets the engine fail in the same way.
+    func rejoin(_ container: Container, report: (Kindness) -> Void) async throws {
         let attached = await backend.attachedNetworks(of: container.id)
         for (network, former) in container.settings?.networks ?? [:]
         where NetworkLookup.isName(network) && ContainerDraft.mayBelongToSwarm(network) {
@@ -191,6 +200,10 @@ struct ContainerNetworks: Sendable {
             if let local = try await lookup.local(network), local.swarmID.map(attached.contains) ?? true { continue }
             let owner = try await owner(of: network)
             guard owner != .engine else { continue }
+            if former?.networkID.nonEmpty != nil, try await isNewer(network, of: owner, than: container) {
+                if await backend.isFaithful() { continue }
+                report(.containerInNewNetwork)
+            }
             func connect(at address: String?) async throws {
                 let endpoint = JSONValue.object([
                     ("IPAMConfig", .object([("IPv4Address", .string(address ?? ""))])),
@@ -204,6 +217,15 @@ struct ContainerNetworks: Sendable {
                 try await connect(at: nil)
             }
         }
+    }
+
+    /// Returns true if a network was created after a container's last start. A worker has to join a network to learn that.
+    private func isNewer(_ network: String, of owner: Owner, than container: Container) async throws -> Bool {
+        let draft = EndpointDraft(.null).draft(network: network, container: nil, hostname: "", nameservers: [])
+        guard let start = container.state?.startedAt, let attachment = try await attach(draft, owner) else { return false }
+        let created = try? await backend.network(attachment.network, verbose: false).created
+        await backend.release(attachment.id)
+        return created.map { $0 > start } ?? false
     }
 
     /// - Returns: Nil if only the engine is responsible.

@@ -9,6 +9,9 @@ struct NetworkFilter {
     /// True if the filter depends on the services in a network.
     var needsUsers: Bool { !filters["dangling"].isEmpty }
 
+    /// True if `includesAsDocker` can differ from `includes`.
+    var dependsOnNode: Bool { needsUsers || !filters["name"].isEmpty }
+
     func includes(_ network: NetworkResource) -> Bool {
         matches("name", network.name) && matches("id", network.id)
             && filters.matchesExactly("driver", network.driver)

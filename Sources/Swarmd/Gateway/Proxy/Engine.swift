@@ -31,12 +31,13 @@ struct Engine: Sendable {
     /// - Parameter body: JSON.
     /// - Throws: `Engine.unreachable` if there is no complete response in time.
     func post(
-        _ target: String, query: [(name: String, value: String)] = [], body: ByteBuffer? = nil
+        _ target: String, query: [(name: String, value: String)] = [], body: ByteBuffer? = nil,
+        within timeout: TimeAmount = .seconds(30)
     ) async throws -> EngineClient.Response {
         var request = EngineClient.Request(.POST, target)
         request.query = query
         request.body = body
-        return try await send(request, within: .seconds(30))
+        return try await send(request, within: timeout)
     }
 
     /// - Throws: `Engine.unreachable` if there is no complete response in time.

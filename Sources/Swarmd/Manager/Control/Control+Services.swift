@@ -39,11 +39,10 @@ extension Control {
             let taken = Set(try await latestState().livingServices.map(\.value.name))
             spec.name = RandomName.make(using: &generator, besides: taken)
         }
-        try ServiceValidation.check(spec, in: await latestState().cluster)
+        let (given, kindnesses) = try await accepted(spec)
         try await requireSpace()
         let id = Identifier.make(using: &generator)
         let name = StoreKey.name(spec.name ?? "", in: "services")
-        let given = spec
         try await retrying {
             let state = try await latestState()
             let spec = try state.resolvingNetworks(of: given).withStoredNetworks
@@ -63,12 +62,12 @@ extension Control {
             if conflict?.condition.key == name { throw APIError.nameTaken(spec) }
             return conflict == nil
         }
+        kindnesses.forEach(report)
         return ServiceResponse(id: id)
     }
 
     public func updateService(_ name: String, _ update: ServiceUpdate) async throws {
-        let requested = try update.isRollback ? update.spec : update.spec.canonical()
-        if !update.isRollback { try ServiceValidation.check(requested, in: await latestState().cluster) }
+        let (requested, kindnesses) = try await update.isRollback ? (update.spec, []) : accepted(update.spec.canonical())
         try await retrying {
             let state = try await latestState()
             let current = try state.service(name)
@@ -86,6 +85,21 @@ extension Control {
             if conflict?.condition.key == key { throw APIError.outOfSequence }
             return conflict == nil
         }
+        kindnesses.forEach(report)
+    }
+
+    /// Validates a canonical spec, and returns what the swarm keeps of it.
+    private func accepted(_ spec: ServiceSpec) async throws -> (spec: ServiceSpec, kindnesses: [Kindness]) {
+        // Docker tries templates on a service without labels.
+        var unlabelled = spec
+        unlabelled.labels = nil
+        if try await isFaithful() {
+            try ServiceValidation.check(unlabelled)
+            return (spec.withoutDroppedSettings, [])
+        }
+        try ServiceValidation.check(spec)
+        let needsLabels = spec.labels != nil && (try? ServiceValidation.check(unlabelled)) == nil
+        return (spec, (needsLabels ? [.serviceLabelInTemplate] : []) + (spec.needsDroppedSettings ? [.droppedSetting] : []))
     }
 
     /// Marks the service as removed, which hides it and frees its name. The leader deletes it after its tasks have stopped.

@@ -30,6 +30,7 @@ extension Control {
         transaction.require(StoreKey.cluster, modRevision: current.version)
         try transaction.put(cluster)
         try await objects.commit(transaction)
+        if cluster.spec.taskDefaults?.logDriver != nil { report(.droppedSetting) }
     }
 }
 

@@ -10,7 +10,7 @@ extension Control {
         let tasks = all.filter { _, task in
             filter.includes(
                 task.value, of: state.services[task.value.serviceID]?.value,
-                on: task.value.nodeID.flatMap { state.nodes[$0]?.value })
+                on: task.value.nodeID.flatMap { state.nodes[$0]?.value }, isFaithful: state.cluster?.isFaithful == true)
         }
         return state.apiObjects(of: tasks.inOrder)
     }

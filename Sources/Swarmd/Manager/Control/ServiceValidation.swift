@@ -4,12 +4,8 @@ import SwarmModel
 
 /// Validates service specs, with Swarm mode's messages and in its order.
 enum ServiceValidation {
-    /// - Parameters:
-    ///   - spec: canonical and named.
-    ///   - cluster: Docker tries templates on a service without labels, and so does a faithful swarm.
-    static func check(_ spec: ServiceSpec, in cluster: Cluster?) throws(APIError) {
-        var spec = spec
-        if cluster?.isFaithful == true { spec.labels = nil }
+    /// - Parameter spec: canonical and named.
+    static func check(_ spec: ServiceSpec) throws(APIError) {
         try checkNetworks((spec.taskTemplate.networks ?? []) + (spec.networks ?? []))
         try checkName(spec.name ?? "")
         try checkTask(spec.taskTemplate, of: spec)

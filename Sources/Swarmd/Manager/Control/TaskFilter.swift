@@ -35,7 +35,7 @@ struct TaskFilter {
         }
     }
 
-    func includes(_ task: TaskRecord, of service: Service?, on node: Node?) -> Bool {
+    func includes(_ task: TaskRecord, of service: Service?, on node: Node?, isFaithful: Bool) -> Bool {
         services?.contains(task.serviceID) ?? true
             && nodes?.contains(task.nodeID ?? "") ?? true
             && filters.matchesPrefix("id", of: task.id)
@@ -43,6 +43,7 @@ struct TaskFilter {
             && filters.matchesLabels("label", task.serviceLabels ?? [:])
             && (states.isEmpty || states.contains(task.desiredState.rawValue))
             && runtimes.contains(task.spec.runtime ?? "container")
-            && (filters["_up-to-date"].isEmpty || service.map { task.isCurrent(of: $0, on: node) } ?? false)
+            && (filters["_up-to-date"].isEmpty
+                || service.map { task.isCurrent(of: $0, on: node, isFaithful: isFaithful) } ?? false)
     }
 }

@@ -155,7 +155,8 @@ extension Plan {
         if !isJob { continueUpdate() }
         stopReplacedTasks()
         startReadyTasks()
-        pruneHistory(limit: history)
+        // Docker's limit does not apply to jobs.
+        pruneHistory(limit: isFaithful && isJob ? -1 : history)
     }
 }
 
@@ -268,6 +269,10 @@ extension Plan {
 
     private mutating func reconcileGlobalJob() {
         removeEarlierIterations()
+        // Docker keeps no history of a global job's earlier runs.
+        for task in tasks.values where isFaithful && isEarlierIteration(task) { advance(task.id, .remove) }
+        let run = tasks.values.filter { !isEarlierIteration($0) }
+        let hasFinished = !run.isEmpty && run.allSatisfy { $0.status.state == .complete }
         let requirements = TaskRequirements(service)
         replaceFailed(mayMove: false)
         let present = slots
@@ -278,6 +283,7 @@ extension Plan {
             let members = present[.node(node.id)] ?? []
             // Docker forgets the tasks that it has given up, so it repeats a failed one whatever the restart policy says.
             guard !members.contains(where: { !isEarlierIteration($0) && (!isFaithful || isWanted($0)) }) else { continue }
+            if hasFinished, !isFaithful { kindnesses.insert(.globalJobOnLaterNode) }
             create(.node(node.id), desired: targetState)
         }
     }

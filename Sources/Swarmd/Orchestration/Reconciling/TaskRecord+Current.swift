@@ -2,8 +2,10 @@ import SwarmModel
 
 extension TaskRecord {
     /// Returns true if the task matches the service's current spec, so that no update would replace it.
-    public func isCurrent(of service: Service, on node: Node?) -> Bool {
+    public func isCurrent(of service: Service, on node: Node?, isFaithful: Bool = false) -> Bool {
         let nodes = node.map { [$0.id: $0] } ?? [:]
-        return Plan(service, tasks: [], nodes: nodes, now: updatedAt, makeID: { "" }).isUpToDate(self)
+        var plan = Plan(service, tasks: [], nodes: nodes, now: updatedAt, makeID: { "" })
+        plan.isFaithful = isFaithful
+        return plan.isUpToDate(self)
     }
 }

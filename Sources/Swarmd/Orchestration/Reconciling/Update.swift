@@ -37,11 +37,14 @@ extension Plan {
     /// Returns true if the task matches the current spec.
     func isUpToDate(_ task: TaskRecord) -> Bool {
         if task.specVersion == service.specVersion { return true }
+        if isFaithful, staysAfterChangeOfPlacement(task) { return true }
         guard task.endpoint == service.spec.endpoint else { return false }
         // Other credentials only matter to a task that may still lack its image.
         let hasImage = task.desiredState <= .running && task.status.state >= .ready && task.status.state <= .running
         guard hasImage || task.registryAuth == service.registryAuth else { return false }
         if task.spec == service.spec.taskTemplate { return true }
+        // Docker compares specs literally, even the order of mounts.
+        if isFaithful { return false }
         var (old, new) = (task.spec.withoutEmptyObjects, service.spec.taskTemplate.withoutEmptyObjects)
         if old.placement != new.placement {
             // If only the placement has changed, tasks may stay on nodes that the new one allows.
@@ -52,6 +55,15 @@ extension Plan {
             new.placement = nil
         }
         return old == new
+    }
+
+    /// Returns true if only the placement differs, and its constraints allow the task's node. Docker then overlooks other ports
+    /// and platforms.
+    private func staysAfterChangeOfPlacement(_ task: TaskRecord) -> Bool {
+        var moved = task.spec
+        moved.placement = service.spec.taskTemplate.placement
+        return moved != task.spec && moved == service.spec.taskTemplate && task.registryAuth == service.registryAuth
+            && task.nodeID.flatMap { nodes[$0] }.map(TaskRequirements(service).constraintsAllow) == true
     }
 
     /// Returns true if the update in progress has created the task. Restarts and moves during the update are not part of it.

@@ -13,6 +13,11 @@ public struct Scheduler: Sendable {
     /// Node IDs by task ID.
     private var nodeByTask: [String: String] = [:]
 
+    var isFaithful = false
+
+    /// The beginning of the reason for which a task stays pending.
+    static let noSuitableNode = "no suitable node"
+
     public init() {}
 
     // MARK: - Nodes and tasks
@@ -63,7 +68,7 @@ public struct Scheduler: Sendable {
     /// Assigns tasks without a node; all must belong to one version of a service.
     public mutating func place(_ tasks: [TaskRecord], now: Timestamp) -> [Decision] {
         guard let first = tasks.first else { return [] }
-        let requirements = TaskRequirements(first)
+        let requirements = TaskRequirements(first, isFaithful: isFaithful)
         var rejections: [RejectionReason: Int] = [:]
         var candidates: [SpreadTree.Candidate] = []
         let preferences = (first.spec.placement?.preferences ?? []).compactMap { $0.spread?.descriptor }.map(
@@ -101,9 +106,9 @@ public struct Scheduler: Sendable {
         guard let node = task.nodeID, let index = indices[node] else {
             return .impossible(task: task.id, reason: Self.explain([:]))
         }
-        let requirements = TaskRequirements(task)
+        let requirements = TaskRequirements(task, isFaithful: isFaithful)
         if let reason = requirements.rejection(by: nodes[index]) {
-            return .impossible(task: task.id, reason: Self.explain([reason: 1]))
+            return .impossible(task: task.id, reason: isFaithful ? reason.text(1) : Self.explain([reason: 1]))
         }
         var task = task
         assign(&task, to: index, requirements, message: "scheduler confirmed task can run on preassigned node", now)
@@ -135,8 +140,8 @@ public struct Scheduler: Sendable {
     }
 
     private static func explain(_ rejections: [RejectionReason: Int]) -> String {
-        guard !rejections.isEmpty else { return "no suitable node" }
+        guard !rejections.isEmpty else { return noSuitableNode }
         let texts = rejections.sorted { ($1.value, $0.key.rawValue) < ($0.value, $1.key.rawValue) }.map { $0.key.text($0.value) }
-        return "no suitable node (\(texts.joined(separator: "; ")))"
+        return "\(noSuitableNode) (\(texts.joined(separator: "; ")))"
     }
 }

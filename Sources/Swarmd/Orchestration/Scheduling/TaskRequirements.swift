@@ -38,6 +38,8 @@ struct TaskRequirements: Sendable {
     let service: String
     let version: NodeLoad.Version
     let resources: Resources
+    /// What has to be free on a node.
+    private var needed: Resources
     let strategy: Strategy
     private let constraints: [Constraint]
     /// False if a constraint is malformed; then no node is suitable.
@@ -47,9 +49,11 @@ struct TaskRequirements: Sendable {
     private let maxReplicas: Int
     private let plugins: [(kind: String, name: String)]
 
-    init(_ task: TaskRecord) {
+    /// - Parameter isFaithful: Docker wants a free unit even of a generic resource of which a task reserves none.
+    init(_ task: TaskRecord, isFaithful: Bool = false) {
         self.init(
             service: task.serviceID, version: task.specVersion, labels: task.serviceLabels, task.spec, task.endpoint)
+        for (kind, wanted) in needed.generic where isFaithful && wanted.total == 0 { needed.generic[kind]?.count = 1 }
     }
 
     init(_ service: Service) {
@@ -65,6 +69,7 @@ struct TaskRequirements: Sendable {
         strategy = Strategy(labels)
         version = NodeLoad.Version(service: service, number: number)
         resources = Resources(reservedBy: spec)
+        needed = resources
         let texts = spec.placement?.constraints ?? []
         constraints = texts.compactMap { try? Constraint($0) }
         areConstraintsValid = constraints.count == texts.count
@@ -104,7 +109,7 @@ struct TaskRequirements: Sendable {
 
     /// Checks the requirements that depend on the node's load.
     func shortage(on load: NodeLoad) -> RejectionReason? {
-        guard load.free.covers(resources) else { return .resources }
+        guard load.free.covers(needed) else { return .resources }
         guard hostPorts.isEmpty || !hostPorts.contains(where: load.hostPorts.contains) else { return .hostPort }
         guard maxReplicas == 0 || load.tasks(of: service) < maxReplicas else { return .maxReplicas }
         return nil

@@ -23,7 +23,7 @@ public enum ResolverFile {
 
     /// Returns the host's IPv4 servers, without those on the host's loopback interface.
     public static func remoteServers() -> [IPv4Address] {
-        servers().compactMap { $0.ipAddress.flatMap { IPv4Address($0) } }.filter { $0.number >> 24 != 127 }
+        servers().compactMap { $0.ipAddress.flatMap { IPv4Address($0) } }.filter { !IPAddress($0).isLoopback }
     }
 
     static func servers(in text: String, except own: Set<IPv4Address> = []) -> [SocketAddress] {

@@ -13,7 +13,7 @@ from circumstances import Objects, of_objects, of_step, with_one_mistake
 from findings import MISSING, Difference
 from observation import Facts, Observation, RefusalError
 from steps import WITH_LOCAL_NETWORK, Step
-from swarm import Result, Swarm, UnavailableError
+from swarm import ROLES, Result, Swarm, UnavailableError
 
 Answer = TypeVar("Answer")
 # The seconds for which a difference has to last. Docker restarts a task after five.
@@ -169,7 +169,14 @@ def explained(difference: Difference, step: Step, before: Objects, after: tuple[
 
 
 def shows_choice_of_nodes(before: tuple[Observation, ...], after: tuple[Observation, ...]) -> bool:
-    """Returns True if a drained node has had different tasks in the two swarms, and the other node is paused and cannot take them."""
+    """Returns True if the swarms have placed tasks differently, and that decides which of them a step ends.
+
+    That is so if a service gets other constraints, and if a node is drained while the other one is paused and cannot take its tasks.
+    """
+    earlier = before[1].constraints
+    changed = [name for name, present in after[1].constraints.items() if present != earlier.get(name, present)]
+    if any(before[0].services_on(role)[name] != before[1].services_on(role)[name] for name in changed for role in ROLES):
+        return True
     ours, dockers = (observation.availability for observation in after)
     if ours != dockers or "pause" not in ours.values():
         return False

@@ -130,6 +130,12 @@ class Observation:
         return {task["ID"]: self._names[task["ServiceID"]] for task in self._tasks if task["ServiceID"] in self._names}
 
     @property
+    def constraints(self) -> dict[str, list[str]]:
+        """The placement constraints of each service, by its name."""
+        specs = (service["Spec"] for service in self._services)
+        return {spec["Name"]: spec["TaskTemplate"].get("Placement", {}).get("Constraints", []) for spec in specs}
+
+    @property
     def oversized(self) -> set[str]:
         """The names of the global services with a task that reserves more than its node has."""
         waiting = (task for task in self._tasks if task.get("NodeID") and "insufficient resources" in task["Status"].get("Err", ""))

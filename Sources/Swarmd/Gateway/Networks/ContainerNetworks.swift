@@ -119,7 +119,8 @@ struct ContainerNetworks: Sendable {
     struct Container: Decodable {
         struct State: Decodable {
             var isRunning: Bool
-            var startedAt: Timestamp?
+            /// In the year 1 if the container has never run, which no `Timestamp` can hold.
+            var startedAt: String?
             enum CodingKeys: String, CodingKey {
                 case isRunning = "Running"
                 case startedAt = "StartedAt"
@@ -222,7 +223,9 @@ struct ContainerNetworks: Sendable {
     /// Returns true if a network was created after a container's last start. A worker has to join a network to learn that.
     private func isNewer(_ network: String, of owner: Owner, than container: Container) async throws -> Bool {
         let draft = EndpointDraft(.null).draft(network: network, container: nil, hostname: "", nameservers: [])
-        guard let start = container.state?.startedAt, let attachment = try await attach(draft, owner) else { return false }
+        guard let start = Timestamp(container.state?.startedAt ?? ""), let attachment = try await attach(draft, owner) else {
+            return false
+        }
         let created = try? await backend.network(attachment.network, verbose: false).created
         await backend.release(attachment.id)
         return created.map { $0 > start } ?? false

@@ -38,7 +38,7 @@ struct TaskRequirements: Sendable {
     let service: String
     let version: NodeLoad.Version
     let resources: Resources
-    /// What has to be free on a node.
+    /// The resources that have to be free on a node.
     private var needed: Resources
     let strategy: Strategy
     private let constraints: [Constraint]

@@ -77,7 +77,7 @@ extension DiskPool {
         let note = work.appending(path: "layer.json")
         defer { try? FileManager.default.removeItem(at: note) }
         try JSONEncoder().encode(layer).writePrivately(to: note)
-        try pool.upload(note, as: Self.layerNote(layer.digest), mode: "0600")
+        try uploadNote(note, as: Self.layerNote(layer.digest), mode: "0600")
         try Self.refresh(pool)
     }
 

@@ -118,7 +118,7 @@ extension DiskPool {
             template.sharesMemory ? try pool.volume(named: Self.templateMemory(template.digest))?.modified : nil
         let note = state.deletingLastPathComponent().appending(path: "note.json")
         try JSONEncoder().encode(template).writePrivately(to: note)
-        try pool.upload(note, as: Self.templateNote(template.digest), mode: "0644")
+        try uploadNote(note, as: Self.templateNote(template.digest), mode: "0644")
         return template
     }
 

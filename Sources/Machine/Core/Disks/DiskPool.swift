@@ -418,6 +418,13 @@ extension DiskPool {
         try pool.volume(named: Self.marker(ofSwarmd: digest))?.delete()
         try pool.volume(named: Self.name(ofSwarmd: digest))?.delete()
     }
+
+    /// Uploads the note that marks other volumes as complete, once those are on the disk.
+    func uploadNote(_ file: URL, as name: String, mode: String) throws {
+        // Only QEMU's account may open the volumes, and libvirt cannot flush one.
+        sync()
+        try pool.upload(file, as: name, mode: mode)
+    }
 }
 
 extension StoragePool {

@@ -68,6 +68,7 @@ let package = Package(
         .package(url: "https://github.com/grpc/grpc-swift-nio-transport", from: "2.9.2"),
         .package(url: "https://github.com/grpc/grpc-swift-protobuf", from: "2.4.1"),
         .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
+        .package(url: "https://github.com/swiftcsv/SwiftCSV", from: "0.10.0"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
     ],
     targets: [
@@ -143,6 +144,7 @@ let package = Package(
             name: "LabClasses",
             dependencies: [
                 "LabCore", "LabHosts", "LabFile", "MachineCore", "MachineRegistry", "MachineHost", "MachineModel", "Processes",
+                .product(name: "SwiftCSV", package: "SwiftCSV"),
             ] + crypto + nio,
             path: "Sources/Lab/Classes", resources: scripts, swiftSettings: settings),
         // `lab try --survive`: updates and faults for a stack, with advice and reports.
@@ -364,7 +366,7 @@ let package = Package(
             ],
             path: "Tests/Lab/Core", exclude: ["Recorded"], swiftSettings: settings),
         .testTarget(
-            name: "LabHostsTests", dependencies: ["LabFakes", "LabHosts", "LabFile"], path: "Tests/Lab/Hosts",
+            name: "LabHostsTests", dependencies: ["LabFakes", "LabHosts", "LabFile", "Processes"], path: "Tests/Lab/Hosts",
             swiftSettings: settings),
         .testTarget(
             name: "LabSurvivalTests",

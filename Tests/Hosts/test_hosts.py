@@ -89,6 +89,19 @@ def test_unused_copies_of_folders_leave_the_host(tmp_path: Path) -> None:
     lab("down", "used")
 
 
+def test_what_machines_write_into_a_shared_folder_stays(tmp_path: Path) -> None:
+    (tmp_path / "results").mkdir()
+    (tmp_path / "results/log").write_text("sent\n")
+    (tmp_path / "far.yaml").write_text("name: far\nmachines: {m: {role: manager, folders: ['./results:/results']}}\n")
+    lab("--host", "root@big1", "up", "far.yaml", folder=tmp_path)
+    lab("ssh", "far.yaml", "m", "--", "echo 1 >/results/run1.csv; echo machine >>/results/log", folder=tmp_path)
+    (tmp_path / "results/log").write_text("changed here\n")
+    assert "results/log.host-1" in lab("status", "far.yaml", folder=tmp_path)
+    lab("down", "far.yaml", folder=tmp_path)
+    kept = on_host("big1", "cd $MACHINE_STORAGE_PATH/uploads/test-what-*/results && cat run1.csv log log.host-1")
+    assert kept.splitlines() == ["1", "changed here", "sent", "machine"]
+
+
 def test_a_class_gets_the_trainers_address_and_registry(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "x.yaml").write_text("name: x\nmanagers: 1\n")
     monkeypatch.setenv("SWARMLAB_REGISTRY_UPSTREAM", "http://127.0.0.1:1")

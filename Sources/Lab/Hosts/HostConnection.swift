@@ -177,13 +177,14 @@ public struct HostConnection: Sendable {
     /// - Parameters:
     ///   - files: paths relative to `folder`.
     ///   - script: reads a compressed archive.
-    func send(_ files: [String], in folder: URL, to script: String) async throws {
+    /// - Returns: what the script prints.
+    func send(_ files: [String], in folder: URL, to script: String) async throws -> String {
         let receive = command(script)
         var pipe = Command(
             "bash", ["-c", #"set -o pipefail; tar -C "$0" --null --files-from=- -czf - | "$@""#, folder.path, receive.executable])
         pipe.arguments += receive.arguments
         pipe.input = Data(files.joined(separator: "\0").utf8)
-        do { try await pipe.output() } catch CommandError.failed(_, _, let message) {
+        do { return try await pipe.output() } catch CommandError.failed(_, _, let message) {
             throw LabError("cannot send \(folder.path) to \(host): \(message.printable)")
         }
     }

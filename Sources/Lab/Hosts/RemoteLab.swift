@@ -13,13 +13,19 @@ public struct RemoteLab: Sendable {
     private let copies: [Substring: Substring]
     private let folder: URL
     private let environment: [String: String]
+    private let warn: @Sendable (String) -> Void
 
     /// Connects to the host.
     ///
     /// - Parameters:
     ///   - folder: the current folder.
     ///   - environment: of the user.
-    public init(_ connection: HostConnection, folder: URL, environment: [String: String]) async throws {
+    ///   - warn: receives a sentence for each file of the host that has to make way for one of this computer.
+    public init(
+        _ connection: HostConnection, folder: URL, environment: [String: String],
+        warn: @escaping @Sendable (String) -> Void = { _ in }
+    ) async throws {
+        self.warn = warn
         self.connection = connection
         self.folder = folder.standardizedFileURL
         self.environment = environment
@@ -146,6 +152,9 @@ public struct RemoteLab: Sendable {
         else { return }
         let digest = folder.digest
         guard copies[folder.copyName[...]] != digest[...] else { return }
-        try await connection.send(folder.files, in: folder.folder, to: Self.script(["receive", folder.copyName, digest]))
+        let script = ShellScript(PackageResources.copy_sh).text(with: [uploads, folder.copyName, digest])
+        for path in try await connection.send(folder.files, in: folder.folder, to: script).nonEmptyLines {
+            warn("A file has changed both here and on \(connection.host). The host's version is now \(path.printableLine)")
+        }
     }
 }

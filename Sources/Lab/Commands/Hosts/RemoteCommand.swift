@@ -21,7 +21,8 @@ struct RemoteCommand {
         connection = HostConnection(host, environment: environment)
         lab = try await RemoteLab(
             connection, folder: URL(filePath: FileManager.default.currentDirectoryPath, directoryHint: .isDirectory),
-            environment: environment)
+            environment: environment
+        ) { Terminal.write("\($0)\n", to: .errors) }
     }
 
     /// - Returns: the exit status of `lab` there.

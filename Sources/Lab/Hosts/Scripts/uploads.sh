@@ -1,8 +1,7 @@
 # shellcheck shell=sh
-# Keeps copies of folders of another computer, and runs commands in them. CALL names a file with the process ID of one command.
+# Runs commands in the copies of folders that copy.sh keeps. CALL names a file with the process ID of one command.
 #
 # uploads list                          prints the version of Swarmlab, "uploads:FOLDER", and "COPY.sum:DIGEST" for each copy
-# uploads receive COPY DIGEST           replaces a copy by the archive in the input
 # uploads run COPY CALL KEEP COMMAND... runs a command. If KEEP is "yes", CALL remains for `results`
 # uploads interrupt CALL                does what Ctrl-C does
 # uploads results COPY CALL PATH...     prints an archive of the files that the command has written
@@ -13,14 +12,6 @@ list)
     echo "uploads:$uploads"
     cd "$uploads" 2>/dev/null && grep -H . -- *.sum 2>/dev/null
     exit 0
-    ;;
-receive)
-    mkdir -p "$uploads/$2" && cd "$uploads/$2" && find . -mindepth 1 -delete && tar -xzf - && echo "$3" >"../$2.sum" || exit
-    # Removes copies that no command has used for a day, and that no lab or class was made from.
-    cd .. && find . -maxdepth 1 -name '*.sum' -mtime +0 | while read -r sum; do
-        copy=$(basename "$sum" .sum)
-        grep -rqsF --include='*.json' "$copy" ../labs ../classes ../instances || rm -rf "$copy" "$sum"
-    done
     ;;
 run)
     copy=$uploads/$2 call=$uploads/$3 keep=$4

@@ -85,6 +85,10 @@ struct ClassUp: AsyncParsableCommand {
         }
         if let certificate { (plan.certificate, plan.certificateKey) = (certificate, certificateKey) }
         let names = try students.map { try StudentNames.read($0) } ?? (plan.students.isEmpty ? [""] : plan.students.map(\.name))
+        if students != nil, names.contains(where: { !$0.isEmpty }) {
+            Terminal.print("Students: \(names.count)")
+            for name in names { Terminal.print("  \(name)") }
+        }
         var start = ClassStart(options.director(plan), lab: found.topology) { try await isLight($0, found.topology) }
         start.hosts = hosts?.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }.filter { !$0.isEmpty }
         start.addresses = addresses.compactMap { PageOptions.split($0)?.host }

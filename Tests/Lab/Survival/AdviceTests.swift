@@ -69,4 +69,18 @@ import Testing
         let project = try Project(web: "volumes: [\"data:/data:ro\", \"/var/run/docker.sock:/var/run/docker.sock\"]")
         #expect(symptoms(project, [TrialResult(.kill, failed: 30)]).flatMap(\.candidates).map(\.change) == ["replicas: 2"])
     }
+
+    @Test func `a service gets a second task only if it is shown to have no state`() throws {
+        let project = try Project(web: "init: true")
+        func changes(_ change: (inout Survey) -> Void) -> [String] {
+            var survey = project.survey
+            change(&survey)
+            let remedies = Remedies(service: project.services[0], survey: survey)
+            return [remedies.secondReplica, remedies.startFirst("update_config")].compactMap { $0?.change }
+        }
+        #expect(changes { _ in } == ["replicas: 2", "update_config.order: start-first"])
+        #expect(changes { $0.withVolumes = ["web"] } == [])
+        #expect(changes { $0.probes[0].scheme = .tcp } == [])
+        #expect(changes { $0.probes[0].port = .init(owner: "shop_front", target: 80, number: 8080) } == [])
+    }
 }

@@ -20,8 +20,10 @@ struct Remedies {
     let service: ServiceOutline
     let survey: Survey
 
-    /// True if two tasks at once could write to the same files.
-    private var mayWrite: Bool { !service.writablePaths.isEmpty || survey.data[service.name]?.isEmpty == false }
+    /// True unless the service is shown to have no state. Two tasks at once could write to the same files, or be two databases.
+    private var mayHaveState: Bool {
+        !service.writablePaths.isEmpty || survey.withVolumes.contains(service.name) || !survey.speaksOnlyHTTP(service)
+    }
 
     private func setting(_ key: String, to value: String, because flaw: String) -> Remedy {
         let short = key.trimmingPrefix("deploy.")
@@ -59,7 +61,7 @@ struct Remedies {
 
     /// - Parameter config: `update_config` or `rollback_config`.
     func startFirst(_ config: String) -> Remedy? {
-        guard !service.rollout(config).startsFirst, !mayWrite, !service.publishesOnHost else { return nil }
+        guard !service.rollout(config).startsFirst, !mayHaveState, !service.publishesOnHost else { return nil }
         let flaw = "is stopped before its successor starts" + (config == "rollback_config" ? " in a rollback" : "")
         return setting("deploy.\(config).order", to: "start-first", because: flaw)
     }
@@ -147,7 +149,8 @@ struct Remedies {
     }
 
     var secondReplica: Remedy? {
-        guard !service.isGlobal, service.replicas == 1, !mayWrite, !service.publishesOnHost, survey.isProbed(service.name) else {
+        guard !service.isGlobal, service.replicas == 1, !mayHaveState, !service.publishesOnHost, survey.isProbed(service.name)
+        else {
             return nil
         }
         return setting("deploy.replicas", to: "2", because: "has only one replica")
@@ -193,7 +196,7 @@ struct Remedies {
     }
 
     var anyNode: Remedy? {
-        guard !service.hasMounts, !mayWrite, !service.publishesOnHost,
+        guard !service.hasMounts, !mayHaveState, !service.publishesOnHost,
             service.constraints.contains(where: { $0.isAboutName && $0.isEqual })
         else { return nil }
         let key = "deploy.placement.constraints"

@@ -18,6 +18,8 @@ struct Survey: Sendable {
     var blindSpots: [ProbeSearch.BlindSpot] = []
     /// By the names of services.
     var data: [String: [DataMount]] = [:]
+    /// The services with a writable volume, even one of their image that is still empty.
+    var withVolumes: Set<String> = []
     /// The services with a health check, in the file or in their image.
     var checked: Set<String> = []
     /// Commands that ask a service's port from within its container, by the names of services.
@@ -32,6 +34,13 @@ struct Survey: Sendable {
     var requestTimeout: Duration { isEmulated ? .seconds(10) : .seconds(2) }
 
     func isProbed(_ service: String) -> Bool { probes.contains { $0.service == service } }
+
+    /// Returns true if the service itself has answered requests, and all of them with HTTP. A page that only needs it does not count.
+    func speaksOnlyHTTP(_ service: ServiceOutline) -> Bool {
+        let isRouted = TraefikRoute(labels: service.labels) != nil
+        let own = probes.filter { $0.port.owner == service.fullName || isRouted && $0.service == service.name }
+        return !own.isEmpty && own.allSatisfy { $0.scheme != .tcp }
+    }
 }
 
 extension Survey {
@@ -89,7 +98,9 @@ extension Survey {
             let container = task.status.container?.id
         else { return }
         let mounts = ShellScript(PackageResources.find_data_sh).text(with: [container] + service.writablePaths)
-        data[service.name] = try await lab.output(of: mounts, on: node).prefix(20).compactMap { line in
+        let found = try await lab.output(of: mounts, on: node)
+        if !found.isEmpty { withVolumes.insert(service.name) }
+        data[service.name] = found.prefix(20).compactMap { line in
             line.wholeMatch(of: #/(named|anonymous) (\/.{0,500})/#).map {
                 DataMount(path: String($0.2), isAnonymous: $0.1 == "anonymous")
             }

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # find-data CONTAINER PATH...: prints "named PATH" or "anonymous PATH" for each mount with data. The arguments are the writable mounts of
 # the Compose file. A folder whose files are older than the container is a configuration.
+# For a volume of the image that has no data yet, it prints "idle PATH".
 set -eu
 container=$1
 shift
@@ -16,7 +17,7 @@ docker inspect --format '{{range .Mounts}}{{if .RW}}{{printf "%s\t%s\t%s\t%s\n" 
             sudo test -d "$source" || continue
             [ -n "$(sudo find "$source" -maxdepth 0 -empty)$(sudo find "$source" -type f -newermt "$created" -print -quit)" ] || continue
             ;;
-        volume-anonymous-no) [ -n "$(sudo find "$source" -type f -newermt "$created" -print -quit)" ] || continue ;;
+        volume-anonymous-no) [ -n "$(sudo find "$source" -type f -newermt "$created" -print -quit)" ] || kind=idle ;;
         *) continue ;;
     esac
     echo "$kind $target"

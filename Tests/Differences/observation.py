@@ -28,6 +28,8 @@ ANONYMOUS = [
     (re.compile(r"SWMKEY-1-\S{43}"), "<key>"),
     # The error names the user with the lowest ID.
     (re.compile(r"(?<=in use by service )<\w+>"), "<service>"),
+    # The VXLAN ID that the swarm chooses. Docker begins again with the lowest free one when its leader changes.
+    (re.compile(r'^"4[01]\d\d"$'), '"<vxlan id>"'),
     # The free port that the swarm chooses.
     (re.compile(r"\b300\d\d\b"), "<port>"),
     # Each engine goes round its pools for local networks.

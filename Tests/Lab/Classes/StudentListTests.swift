@@ -26,6 +26,7 @@ import Testing
         "Name,1,2\nAnna,x,\nBob,,x",
         "```csv\nImie,Email,Group\nAnna,anna@example.org,a\nBob,,b\n```",
         "Name, Note\nAnna, \"a, b\"\nBob, c",
+        "ID,Name\n#17,Anna\n18,Bob",
     ])
     func `a list gives exactly its students`(text: String) throws {
         #expect(try names(text) == ["Anna", "Bob"])
@@ -39,6 +40,11 @@ import Testing
         #expect(try names(text) == ["anna@example.org", "Bob"])
     }
 
+    @Test func `in an argument, a comma outside of quotes separates students`() {
+        let text = "Anna, Bob <bob@example.org>, \"Example, Cleo\" <c@example.org>"
+        #expect(StudentList.recipients(in: text, splitsNames: true) == ["Anna", "Bob", "Example, Cleo"])
+    }
+
     @Test func `commas and quotes can belong to a name`() throws {
         #expect(try names("Example, Anna <a@example.org>; \"Sample, Bob\" <b@example.org>") == ["Example, Anna", "Sample, Bob"])
         #expect(try names("Anna \"Ann\" Example,a@example.org\nBob,b@example.org") == ["Anna Ann Example", "Bob"])
@@ -50,6 +56,7 @@ import Testing
         ("Name,Group\nAnna,a\n,b", "has no name and no address"),
         ("Name,Note\nAnna,\"open\nBob,", "is not closed"),
         ("Anna;a@example.org;Bob;b@example.org", "has several addresses"),
+        ("Name,Group\nAnna,a\n#Bob,b", "may be a student or a comment"),
     ])
     func `an ambiguous list is refused`(text: String, reason: String) throws {
         let error = #expect(throws: LabError.self) { try names(text) }

@@ -26,7 +26,7 @@ struct StudentList {
     init(_ text: String, of file: URL) {
         self.file = file
         lines = String(text.trimmingPrefix("\u{FEFF}")).nonEmptyLines.filter { line in
-            let isComment = line.hasPrefix("```") || line.hasPrefix("#") && !line.contains(/^#\s*[,;\t]/)
+            let isComment = line.hasPrefix("```") || line.hasPrefix("#") && !line.contains(/^#(\d|\s*[,;\t]|[^\s#].*[,;\t])/)
             return !isComment && !line.lowercased().hasPrefix("sep=")
         }
     }
@@ -36,6 +36,9 @@ struct StudentList {
     /// - Throws: `LabError` for a row that may or may not be a student.
     func names() throws -> [String] {
         guard let first = lines.first else { return [] }
+        if let line = lines.first(where: { $0.contains(/^#[^\d\s,;]/) }) {
+            throw refusal([line], "may be a student or a comment: remove the #, or put a space after it")
+        }
         if let recipients = Self.recipients(in: lines.joined(separator: "\n")) { return recipients }
         var rows = try rows()
         if let index = try headingIndex(in: rows) {
@@ -57,12 +60,18 @@ struct StudentList {
     }
 
     /// Reads `Anna <anna@example.org>; bob@example.org`; nil for other text.
-    static func recipients(in text: String) -> [String]? {
+    ///
+    /// - Parameter splitsNames: true if a comma outside of quotes separates students, as it does in an argument.
+    static func recipients(in text: String, splitsNames: Bool = false) -> [String]? {
         guard text.contains(/<[^<>@\s]+@[^<>\s]+>/) else { return nil }
         var (names, rest) = ([String](), text[...])
         let entry = /[\s,;]*(?:([^\s<>,;"@]+@[^\s<>,;"]+)(?=\s*[,;\n]|\s*$)|("[^"\n]*"|[^<>;\t\n"]*) *<([^<>@\s]+@[^<>\s]+)>)/
         while let match = rest.prefixMatch(of: entry) {
-            let name = (match.2 ?? "").trimmingCharacters(in: .whitespaces.union(["\""]))
+            let words = match.2 ?? ""
+            let parts =
+                splitsNames && !words.hasPrefix("\"") ? words.split(separator: ",", omittingEmptySubsequences: false) : [words]
+            names += parts.dropLast().map { $0.trimmingCharacters(in: .whitespaces) }
+            let name = (parts.last ?? "").trimmingCharacters(in: .whitespaces.union(["\""]))
             names.append(name.isEmpty ? String(match.1 ?? match.3 ?? "") : name)
             rest = rest[match.range.upperBound...]
         }
@@ -174,7 +183,9 @@ struct StudentList {
     }
 
     private static func isAddress(_ cell: String) -> Bool { cell.contains("@") }
-    private static func isValue(_ cell: String) -> Bool { isAddress(cell) || !cell.isEmpty && cell.allSatisfy(\.isNumber) }
+    private static func isValue(_ cell: String) -> Bool {
+        isAddress(cell) || !cell.isEmpty && cell.trimmingPrefix("#").allSatisfy(\.isNumber) && cell != "#"
+    }
     private static func width(_ row: [String]) -> Int { row.count { !$0.isEmpty } }
     private static func text(_ row: [String]) -> String { String(row.joined(separator: ", ").prefix(80)).printableLine }
 

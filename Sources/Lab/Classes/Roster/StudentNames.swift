@@ -22,7 +22,7 @@ public enum StudentNames {
     }
 
     private static func names(inArgument text: String) throws -> [String] {
-        if let recipients = StudentList.recipients(in: text) { return recipients }
+        if let recipients = StudentList.recipients(in: text, splitsNames: true) { return recipients }
         let names = text.split { $0 == "," || $0 == ";" || $0.isNewline }.map(String.init)
         let folder = URL(filePath: text).deletingLastPathComponent()
         let files = ((try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []).filter {

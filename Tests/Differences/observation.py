@@ -28,8 +28,6 @@ ANONYMOUS = [
     (re.compile(r"SWMKEY-1-\S{43}"), "<key>"),
     # The error names the user with the lowest ID.
     (re.compile(r"(?<=in use by service )<\w+>"), "<service>"),
-    # The VXLAN ID that the swarm chooses. Docker begins again with the lowest free one when its leader changes.
-    (re.compile(r'^"4[01]\d\d"$'), '"<vxlan id>"'),
     # The free port that the swarm chooses.
     (re.compile(r"\b300\d\d\b"), "<port>"),
     # Each engine goes round its pools for local networks.
@@ -175,6 +173,9 @@ class Observation:
         elif isinstance(value, list) and any(isinstance(inner, dict) for inner in value):
             for inner in value:
                 self._add(path + "[]", inner, ".")
+        elif path.endswith("vxlanid_list") and re.fullmatch(r"4[01]\d\d", str(value)):
+            # The swarm has chosen it. Docker begins again with the lowest free one when its leader changes.
+            self.facts[path].add('"<vxlan id>"')
         elif value:
             self.facts[path].add(self.normalized(json.dumps(value)))
 

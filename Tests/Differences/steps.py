@@ -67,6 +67,8 @@ def parsed(script: str) -> dict[str, list[Step]]:
             steps.append(Step(role, command.replace("$SERVER", shlex.join(SERVER))))
         elif line.strip():
             raise ValueError(f'line {number} of the script has to begin with "manager$ ", "worker$ " or "#"')
+    if not any(sequences.values()):
+        raise ValueError('the script has no step: begin a line with "manager$ " or "worker$ "')
     return {title: steps for title, steps in sequences.items() if steps}
 
 

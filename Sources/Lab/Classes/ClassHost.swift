@@ -77,10 +77,11 @@ public struct ClassHost: Sendable {
 
     /// Makes a lab file and everything beside it available there.
     ///
+    /// - Parameter warn: receives a sentence for each file of the host that has to make way.
     /// - Returns: the path of the lab file there.
-    public func send(_ lab: URL) async throws -> String {
+    public func send(_ lab: URL, warn: @escaping @Sendable (String) -> Void = { _ in }) async throws -> String {
         guard let connection else { return lab.path }
-        let remote = try await RemoteLab(connection, folder: lab.deletingLastPathComponent(), environment: [:])
+        let remote = try await RemoteLab(connection, folder: lab.deletingLastPathComponent(), environment: [:], warn: warn)
         return try await remote.path(of: lab)
     }
 

@@ -75,7 +75,7 @@ package struct ClassStart {
                 throw LabError("another program or class listens on port \(plan.port) of \(name); choose another one with --port")
             }
             let isLight = if let known { plan.hosts[known].isLight } else { try await choosesLight(host) }
-            let path = try await host.send(URL(filePath: plan.lab))
+            let path = try await host.send(URL(filePath: plan.lab), warn: director.trainer.warn)
             if let known {
                 plan.hosts[known].lab = path
             } else {

@@ -58,8 +58,9 @@ extension Worker {
             } catch let error as APIError {
                 // The container is gone, or its log driver cannot be read.
                 logger.info("cannot read task log", metadata: ["task": "\(taskID)", "error": "\(error)"])
-                // Docker does not mention a log that it cannot read.
-                if error.status != 404, !isFaithful { gaps.add("failed getting container logs: \(error.message)") }
+                // Docker does not mention a log whose driver cannot read.
+                let isHidden = error.status == 404 || isFaithful && error.message.contains("does not support reading")
+                if !isHidden { gaps.add("failed getting container logs: \(error.message)") }
                 return
             } catch is EngineUnreachable {
                 return gaps.add("node \(configuration.nodeID) is not available")

@@ -36,6 +36,11 @@ public struct GitHubReport: Sendable {
             text +=
                 "| \(result.number). \(Self.cell(result.name)) | \(result.verdict.name) | \(result.duration.brief) | \(reason) |\n"
         }
+        try Self.append(text, to: summary)
+    }
+
+    /// Adds a section of Markdown to a file.
+    package static func append(_ text: String, to summary: URL) throws {
         if !FileManager.default.fileExists(atPath: summary.path) { try Data().write(to: summary) }
         let file = try FileHandle(forWritingTo: summary)
         defer { try? file.close() }
@@ -52,7 +57,7 @@ public struct GitHubReport: Sendable {
     }
 
     /// The text as a cell of a Markdown table, without markup.
-    private static func cell(_ text: String) -> String {
+    package static func cell(_ text: String) -> String {
         text.map { character in
             if character.isNewline { return " " }
             return character.isASCII && (character.isPunctuation || character.isSymbol) && !"-.,:;/%()\"'".contains(character)

@@ -55,6 +55,9 @@ public struct LabRunner: Sendable {
         let (topology, events) = (lab.topology, lab.events)
         let done = options.from?.progress
         var runner = StepRunner(lab: lab, session: try HostSession(of: lab, content: done?.session), deadline: deadline)
+        let writer = topology.writes.map { LabWriter($0, runner: runner) }
+        let writing = writer.map { writer in Task { await writer.run() } }
+        runner.writer = writer
         var report = RunReport(lab: topology.name, orchestrator: topology.orchestrator)
         var values = lab.values(at: done)
         var skipReason: String?
@@ -64,6 +67,7 @@ public struct LabRunner: Sendable {
         for (index, step) in steps.enumerated() {
             let number = index + 1
             let script = index < topology.steps.count ? nil : options.scripts[index - topology.steps.count]
+            if script != nil { writing?.cancel() }
             let since = Date()
             var result = StepResult(number: number, name: step.name, line: step.line, verdict: .skipped(""))
             if Task.isCancelled, skipReason == nil {
@@ -128,6 +132,8 @@ public struct LabRunner: Sendable {
             report.results.append(result)
             events(.stepFinished(result, of: steps.count))
         }
+        writing?.cancel()
+        await writing?.value
         report.duration = clock.now - start
         return report
     }

@@ -16,6 +16,7 @@ struct StepRunner: Sendable {
     let deadline: SuspendingClock.Instant?
     /// True while the runner does the checks of an exercise, which must not change the learner's session.
     var isObserver = false
+    var writer: LabWriter?
 
     private var topology: Topology { lab.topology }
     var fleet: any Fleet { lab.fleet }
@@ -125,6 +126,10 @@ struct StepRunner: Sendable {
                 attempt.mismatches = try await wait.run().mismatches
             }
             if attempt.mismatches.isEmpty { attempt.mismatches = try await step.expect.mismatches(fill, running: run) }
+            if attempt.mismatches.isEmpty, step.expect.checksWrites {
+                guard let writer else { throw StepError(description: "only lab run has a writer") }
+                attempt.mismatches = try await writer.mismatches(timeout: timeout(of: step))
+            }
             guard attempt.mismatches.isEmpty else { return (attempt, [:]) }
             let found = capture(step, fill, &attempt)
             return (attempt, found)
@@ -153,6 +158,7 @@ struct StepRunner: Sendable {
         case .rewind(let name):
             attempt.command = "lab rewind \(topology.name) \(name)"
             let result = try await LabCheckpoints(lab, timeout: timeout(of: step)).rewind(to: name)
+            writer?.reset()
             attempt.outcome.append(Outcome(output: result.description + "\n"))
         case .suspend:
             attempt.command = "lab suspend \(topology.name)"
@@ -179,6 +185,7 @@ struct StepRunner: Sendable {
                 attempt.mismatches = [Mismatch(expected: "a fault to heal", actual: "none is in force: give it a longer \"for\"")]
                 return
             }
+            writer?.note(fault)
             try await fault.apply(to: lab)
         case .run(let source, let place):
             // For reports, without the variables that the shell sees.

@@ -4,7 +4,7 @@ import Foundation
 public struct Expectation: Sendable, Equatable {
     /// The keys of `expect`, in the order in which they are checked.
     enum Key: String, CaseIterable {
-        case exit, stdout, stderr, output, table, services, http, distinct
+        case exit, stdout, stderr, output, table, services, writes, http, distinct
 
         var kind: any Condition.Type {
             switch self {
@@ -12,12 +12,13 @@ public struct Expectation: Sendable, Equatable {
             case .stdout, .stderr, .output: TextExpectation.self
             case .table: TableExpectation.self
             case .services: ServicesExpectation.self
+            case .writes: WritesExpectation.self
             case .http: HTTPExpectation.self
             case .distinct: DistinctExpectation.self
             }
         }
 
-        var needsCommand: Bool { self != .services && !(kind is any ProbeCondition.Type) }
+        var needsCommand: Bool { self != .services && self != .writes && !(kind is any ProbeCondition.Type) }
     }
 
     let conditions: [any Condition]
@@ -36,6 +37,9 @@ public struct Expectation: Sendable, Equatable {
             ServiceGoal(try fill($0.name), replicas: $0.replicas)
         }
     }
+
+    /// True if the acknowledged writes have to be kept.
+    package var checksWrites: Bool { conditions.contains { $0 is WritesExpectation } }
 
     /// True if the step asks for the status with which shells report a missing program.
     package var expectsMissingProgram: Bool { conditions.contains { $0 as? ExitExpectation == .status(127) } }

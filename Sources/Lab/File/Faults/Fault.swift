@@ -53,6 +53,8 @@ public struct Fault: Sendable {
     /// Why containers cannot have this fault; nil if they can.
     public var conflictWithContainers: String? { (kind as? any LastingFault)?.conflictWithContainers }
 
+    package var cutsPower: Bool { (kind as? KillFault).map { $0.process == nil } ?? false }
+
     /// The kind, if it concerns packets between machines.
     private var connections: (any ConnectionFault)? {
         (kind as? any ConnectionFault).flatMap { $0.affectsConnections ? $0 : nil }

@@ -26,8 +26,22 @@ struct LabFileReader {
         topology.imageOrder = lab.bool("standIns") == true ? .standInsFirst : .publicFirst
         topology.isFaithful = lab.bool("faithful") ?? false
         topology.isStrict = lab.bool("strict") ?? false
+        topology.writes = Writes(of: lab, StepReader(findings, topology, VariablesInScope(topology: topology)))
         topology.steps = readSteps(lab, of: topology)
+        checkWrites(lab, of: topology)
         return topology
+    }
+
+    private func checkWrites(_ lab: MappingReader, of topology: Topology) {
+        let probes = topology.steps + topology.steps.flatMap { $0.exercise?.checks.map(\.probe) ?? [] }
+        let check = probes.first(where: \.expect.checksWrites)
+        if let check, !lab.has("writes") {
+            findings.error(lab.keyNode("steps"), "line \(check.line) expects writes to be kept, but the lab has no \"writes\"")
+        } else if lab.has("writes"), topology.isLesson {
+            findings.error(lab.keyNode("writes"), "a lesson cannot have \"writes\": let an exercise write, and a check read")
+        } else if lab.has("writes"), check == nil, !findings.hasErrors {
+            findings.error(lab.keyNode("writes"), "no step checks the writes: add one with expect: {writes: kept}")
+        }
     }
 
     private func readName(_ lab: MappingReader) -> String {

@@ -2,7 +2,7 @@
 enum LabKeys {
     static let lab = [
         "name", "description", "orchestrator", "network", "defaults", "groups", "managers", "workers", "machines", "variables",
-        "fileServer", "images", "standIns", "strict", "faithful", "lesson", "steps",
+        "fileServer", "images", "standIns", "strict", "faithful", "lesson", "writes", "steps",
     ]
     static let settings = [
         "memory", "cpus", "disk", "driver", "engine", "labels", "availability", "role", "create", "disks", "folders", "networks",
@@ -47,6 +47,6 @@ enum LabKeys {
         "fault": fault, "expect": ExpectationReader.keys, "count": CountExpectation.keys, "until": until, "repeat": `repeat`,
         "capture": capture,
         "captureTable": captureTable, "deploy": deploy, "upgrade": upgrade, "provision": provision, "card": card,
-        "lesson": lesson, "mistake": mistake, "answer": answer,
+        "lesson": lesson, "mistake": mistake, "answer": answer, "writes": Writes.keys,
     ]
 }

@@ -31,6 +31,7 @@ public struct Topology: Sendable {
     /// The seed that has chosen the puzzle and the constants.
     public private(set) var seed: Int?
     public var syllabus = Syllabus()
+    public var writes: Writes?
     public var steps: [Step]
 
     public init(
@@ -56,6 +57,7 @@ public struct Topology: Sendable {
     /// True if containers cannot be all machines, or cannot do all steps. They can rewind, but the steps may rely on the memory.
     public var needsVirtualMachines: Bool {
         for case .rewind in steps.map(\.action) { return true }
+        for case .fault(let fault) in steps.map(\.action) where fault.cutsPower && writes != nil { return true }
         return machines.contains { $0.request.conflictWithContainers != nil }
             || steps.contains { $0.action.conflictWithContainers != nil }
     }

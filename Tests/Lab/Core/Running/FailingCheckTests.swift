@@ -48,9 +48,9 @@ struct FailingCheckTests {
         Row("distinct.rotating", "{distinct: {pattern: ., exactly: 2, rotating: true}}", "echo abab", "echo abb", "echo ab"),
     ]
 
-    /// These need a web server or a swarm: see `Tests/Stacks/test_failing_checks.py`.
+    /// These need a web server or a swarm: see `Tests/Stacks/test_failing_checks.py`. `WritesTests` breaks the writes.
     private static let onMachines =
-        "expect.services expect.http http.url http.host http.status http.contains http.pattern http.timeout"
+        "expect.writes expect.services expect.http http.url http.host http.status http.contains http.pattern http.timeout"
 
     @Test func `every check has a row`() {
         let kinds = ["expect", "count"] + Expectation.Key.allCases.flatMap { $0.kind.mappings.keys }

@@ -66,6 +66,7 @@ class Machine(Shell):
         """Cuts the power, or kills a process: the name of a systemd unit or of a program."""
         self._swarm.lab("fault", "kill", self.name, *(["--process", process] if process else []))
         if not process:
+            self._swarm.power_failures += 1
             self._swarm.disconnect(self.name)
 
     def stop(self) -> None:

@@ -18,6 +18,7 @@ from .machine import Machine
 from .shell import TIMEOUT
 from .task import Task
 from .watch import Watch
+from .writes import Read, Write, Writes
 
 if TYPE_CHECKING:
     import docker
@@ -48,6 +49,8 @@ class Swarm:
         #: All machines, in the order in which they are likely to answer as a manager.
         self._candidates: list[str] = []
         self.can_reset = False
+        #: The number of times that a machine has lost its power.
+        self.power_failures = 0
 
     # MARK: the lab
 
@@ -242,6 +245,17 @@ class Swarm:
     def watch(self, url: str, every: float = 0.1, *, strict: bool | None = None, host: str | None = None) -> Watch:
         """Records who answers at an address while its block runs."""
         return Watch(url, every, strict=self.strict if strict is None else strict, host=host)
+
+    def writes(self, write: Write, read: Read, every: float = 0.05, timeout: float = TIMEOUT) -> Writes:
+        """Stores numbered values while its block runs, and fails if an acknowledged one is missing afterwards."""
+        answer = self._ask_manager("systemd-detect-virt --container || :")
+        is_light, earlier = not answer or answer[1].strip() != "none", self.power_failures
+
+        def doubt() -> str | None:
+            reason = "light machines keep unsynced data in a power failure: run this test on virtual machines"
+            return reason if is_light and self.power_failures > earlier else None
+
+        return Writes(write, read, every, timeout, doubt)
 
     def partition(self, one: Machines, other: Machines, within: float = 600, *, one_way: bool = False) -> AbstractContextManager[None]:
         """Cuts the connections between two groups of machines. With `one_way`, only packets from `one` to `other` are lost."""

@@ -14,7 +14,7 @@ def test_data_that_stay_behind_fail_and_get_advice_that_docker_accepts() -> None
     report = survive("--only", "drain", "--swarms", "1", "--junit", "junit.xml")
     assert report["exitStatus"] == 1
     assert [damage["text"] for damage in report["trials"][0]["damages"]] == ["the data of db stayed on manager-2"]
-    assert report["unprobed"] == ["db"]
+    assert (report["unprobed"], report["inside"]) == (["db"], {"db": 80})
     assert_names_the_flaw(report)
     assert ElementTree.parse("junit.xml").getroot().get("failures") == "1"
     assert Path("compose.yaml").read_text() == original

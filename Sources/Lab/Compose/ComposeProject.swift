@@ -12,6 +12,8 @@ struct ComposeProject {
     private(set) var remarks: Set<String> = []
     /// The lines that count in the end: those of the last file that has a key.
     private(set) var places: ServicePlaces = [:]
+    /// The extension `x-swarmlab`.
+    private(set) var ownSettings: ComposeValue?
     private var profiles: [String]
     private var disabled: Set<String> = []
     private var filesRead = 0
@@ -72,6 +74,7 @@ struct ComposeProject {
             all = ComposeMerge.merge(all, part.root, resets: part.resets)
         }
         guard depth > 0 || all["services"] != nil else { return all }
+        if depth == 0 { ownSettings = all["x-swarmlab"] }
         do { all = all == .null ? all : try ComposeSchema.project.checked(all) } catch {
             throw LabError("\(files[0].path): \(error)")
         }

@@ -14,6 +14,8 @@ public struct Stack: Sendable {
     package private(set) var original: Original
     /// The key `version`, which `docker stack deploy` wants to be the same in all files.
     package let version: String?
+    /// The extension `x-swarmlab`.
+    package let ownSettings: ComposeValue?
     private(set) var root: ComposeValue
     private let places: ServicePlaces
     /// The paths on this computer of those ``attachments`` that are files.
@@ -68,7 +70,7 @@ public struct Stack: Sendable {
         let used = Set(texts.flatMap { $0.matches(of: #/\$\{?([A-Za-z_][A-Za-z0-9_]*)/#).map { String($0.1) } })
         original = Original(texts: texts, variables: environment.filter { used.contains($0.key) })
         conversionRemarks = project.remarks.sorted()
-        (version, places) = (project.root["version"]?.string, project.places)
+        (version, places, ownSettings) = (project.root["version"]?.string, project.places, project.ownSettings)
         // Without a version, the newest schema counts.
         root = .mapping(project.root.dictionary.filter { !["name", "version", "models"].contains($0.key) && $0.value != .null })
         guard !services.isEmpty else {
@@ -111,6 +113,26 @@ public struct Stack: Sendable {
         }
     }
 
+    /// The secrets and configs that services use, and that exist outside of the stack.
+    package var externalData: [ExternalData] {
+        ExternalData.Kind.allCases.flatMap { kind in
+            (root[kind.section]?.entries ?? []).compactMap { key, source in
+                guard let external = source["external"], !external.isFalse else { return nil }
+                return ExternalData(kind: kind, key: key, name: (source["name"] ?? external["name"])?.string ?? key)
+            }
+        }
+    }
+
+    /// Lets the stack bring an external secret or config itself.
+    package mutating func supply(_ data: ExternalData, with content: Data) {
+        let file = "\(data.kind.section)-\(attachments.count)"
+        attachments[file] = content
+        root[data.kind.section, data.key] = .mapping(["name": .text(data.name), "file": .text(file)])
+    }
+
+    /// Returns the definition of a named volume.
+    package func volume(_ name: String) -> ComposeValue? { root["volumes", name] }
+
     /// The converted services, in the order of their names.
     package var services: [(key: String, value: ComposeValue)] { root["services"]?.entries ?? [] }
 
@@ -121,9 +143,11 @@ public struct Stack: Sendable {
             .filter { root[path: ["services", service] + $0] != nil }.compactMap { places[service]?[Array($0)] }.first
     }
 
-    /// Adds settings as a further file does.
+    /// Adds settings as a further file does, but no services.
     package mutating func apply(_ override: StackOverride) {
-        root = ComposeMerge.merge(root, override.root, resets: override.resets)
+        var added = override.root
+        added.update("services") { .mapping($0.dictionary.filter { root["services", $0.key] != nil }) }
+        root = ComposeMerge.merge(root, added, resets: override.resets)
     }
 
     /// Keeps the swarm from repeating services for whose end others wait, such as the migration of a database.
@@ -208,6 +232,11 @@ public struct Stack: Sendable {
             throw LabError("\(subject) needs the variable \(variable): set it in your shell or in .env")
         }
         guard let path = source["file"]?.string else { return nil }
+        return try content(ofFile: path, for: subject)
+    }
+
+    /// Reads the file of a secret or config.
+    package static func content(ofFile path: String, for subject: String) throws -> Data {
         guard URL(filePath: path).isFile, let file = FileHandle(forReadingAtPath: path) else {
             throw LabError("\(subject) needs the file \(path), which is missing or not readable")
         }

@@ -6,6 +6,8 @@ package struct StackOverride: Sendable, Hashable {
     private(set) var root = ComposeValue.null
     /// The keys that are removed from the stack. No file for `docker stack deploy` can do that.
     private(set) var resets: [[String]] = []
+    /// The comments above keys, by their paths.
+    private var comments: [[String]: [String]] = [:]
 
     package init() {}
 
@@ -13,6 +15,7 @@ package struct StackOverride: Sendable, Hashable {
     package init(_ parts: [StackOverride]) {
         root = parts.reduce(.null) { ComposeMerge.merge($0, $1.root) }
         resets = parts.flatMap(\.resets)
+        comments = parts.reduce(into: [:]) { $0.merge($1.comments, uniquingKeysWith: +) }
     }
 
     /// - Parameter settings: by keys of the service, such as `deploy.replicas`. A list adds its entries, and null removes the key.
@@ -27,11 +30,27 @@ package struct StackOverride: Sendable, Hashable {
 
     package mutating func declare(volume: String) { root["volumes", volume] = .mapping([:]) }
 
+    /// Puts a comment above a key of a service, such as `deploy.replicas`.
+    package mutating func comment(_ text: String, on key: String, of service: String) {
+        comments[["services", service] + key.components(separatedBy: "."), default: []].append(text)
+    }
+
     /// Returns the file, without the removals.
     package func text(version: String?) throws -> String {
         let head = try version.map {
             try Yams.serialize(node: ComposeValue.mapping(["version": .text($0)]).node(quotesWords: false))
         }
-        return try (head ?? "") + Yams.serialize(node: root.node(quotesWords: false), width: -1, allowUnicode: true)
+        let body = try Yams.serialize(node: root.node(quotesWords: false), width: -1, allowUnicode: true)
+        let document = try Yams.compose(yaml: body)
+        var lines = body.components(separatedBy: "\n")
+        for (path, texts) in comments {
+            let parent = path.dropLast().reduce(document) { $0?[$1] }
+            guard let mark = parent?.mapping?.keys.first(where: { $0.string == path.last })?.mark,
+                lines.indices.contains(mark.line - 1)
+            else { continue }
+            let indent = String(repeating: " ", count: mark.column - 1)
+            lines[mark.line - 1] = texts.map { "\(indent)# \($0.filter { !$0.isNewline })\n" }.joined() + lines[mark.line - 1]
+        }
+        return (head ?? "") + lines.joined(separator: "\n")
     }
 }

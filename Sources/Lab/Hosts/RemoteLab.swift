@@ -87,8 +87,9 @@ public struct RemoteLab: Sendable {
         let end = words.firstIndex(of: "--") ?? words.endIndex
         let arguments = words.enumerated().map { index, word in
             guard (1..<end).contains(index) else { return word }
-            guard let option = word.wholeMatch(of: /(-[^=]+=)(.*)/) else { return paths[word] ?? word }
-            return paths[String(option.2)].map { option.1 + $0 } ?? word
+            // A path can follow the name of an option, that of a secret, or both.
+            let starts = [word.startIndex] + word.indices.filter { word[$0] == "=" }.map(word.index(after:))
+            return starts.lazy.compactMap { start in paths[String(word[start...])].map { word[..<start] + $0 } }.first ?? word
         }
         let folder = LabFolder(folder, named: named, home: home)
         try await send(folder, isNeeded: !named.isEmpty)

@@ -9,36 +9,23 @@ import Synchronization
 
 /// Finds out whether a stack survives updates and faults, and which changes help it.
 package struct SurvivalRun: Sendable {
-    package struct Options: Sendable {
-        /// Nil lets the stack's constraints decide.
-        package var managers: Int?
-        package var workers: Int?
-        /// The values of `--only`.
-        package var only: [String] = []
-        package var probes: [ProbeWish] = []
-        package var maxOutage: Duration?
-        /// The number of swarms that work at once; nil for as many as fit.
-        package var swarms: Int?
-        /// The time limit for the services to start, and to come back.
-        package var timeout = Duration.seconds(300)
-
-        package init() {}
-    }
-
     private let stack: Stack
     private let files: [URL]
-    private let options: Options
+    private let options: SurvivalOptions
     private let layout: Layout
     private var labs: TrialRun
 
     /// - Parameter labs: creates the swarms. Without an orchestrator, they get Docker's own wherever its published ports work.
     /// - Throws: ``LabError`` for mistakes that show without machines.
-    package init(_ stack: Stack, files: [URL], options: Options, labs: TrialRun) throws {
+    package init(_ stack: Stack, files: [URL], options: SurvivalOptions, labs: TrialRun) throws {
+        var options = options
+        try options.complete(from: stack)
         (self.stack, self.files, self.options, self.labs) = (stack, files, options, labs)
         let services = ServiceOutline.all(in: stack)
         layout = Layout(for: services, managers: options.managers, workers: options.workers)
         _ = try TrialPlan(
-            services: services.filter { !$0.isJob && ($0.isGlobal || $0.replicas > 0) }, layout: layout, only: options.only)
+            services: services.filter { !$0.isJob && ($0.isGlobal || $0.replicas > 0) }, layout: layout, only: options.only,
+            hasFormerRelease: options.former != nil)
         if let wish = options.probes.first(where: { wish in wish.service != nil && !services.contains { $0.name == wish.service }
         }) {
             throw LabError(
@@ -57,21 +44,23 @@ package struct SurvivalRun: Sendable {
         async throws
     {
         let start = Date()
+        for danger in Danger.all(in: stack) { labs.events(.note("Danger: \(danger.line(in: stack))")) }
+        for note in options.supply.notes { labs.events(.note(note)) }
         var all = labs
         all.instance = nil
         try await all.removeAbandoned(stack.name)
         let before = try await HostReport.ofThisComputer()
         try await withSwarms(0..<1) { first in
-            let status = try await first[0].deploy(for: nil)
+            let status = try await first[0].deploy(for: nil).status
             guard status.isComplete else { return try await refused(status, first[0].lab) }
-            let survey = try await Survey(
-                of: first[0].lab, services: ServiceOutline.all(in: stack), status: status, wishes: options.probes,
-                timeout: options.timeout)
-            let plan = try TrialPlan(services: survey.services, layout: layout, only: options.only)
+            var surveyor = Surveyor(of: first[0].lab, services: ServiceOutline.all(in: stack), status: status, options: options)
+            let survey = try await surveyor.run()
+            let plan = try TrialPlan(
+                services: survey.services, layout: layout, only: options.only, hasFormerRelease: options.former != nil)
             let room = Self.room(
                 before: before, after: try await HostReport.ofThisComputer(), for: first[0].lab.topology, survey: survey)
-            let count = min(options.swarms ?? room, plan.trials.count + 2)
-            for probe in survey.probes { labs.events(.note("Probe of \(probe.service): \(probe.url)")) }
+            let count = min(options.swarms ?? room, plan.trials.count * options.repetitions + 2)
+            for probe in survey.probes { labs.events(.note("Probe of \(probe.service): \(probe.summary)")) }
             labs.events(
                 .note(
                     "\(plan.trials.count.counted("trial")) on \(count.counted("swarm")) of \(layout.nodes.count.counted("machine"))"
@@ -79,9 +68,9 @@ package struct SurvivalRun: Sendable {
 
             var report = SurvivalReport(
                 stack: stack, files: files, layout: layout, survey: survey, plan: plan, topology: first[0].lab.topology,
-                maxOutage: options.maxOutage,
-                started: start)
+                options: options, started: start)
             try await withSwarms(1..<count) { others in
+                if !others.isEmpty { labs.events(.note("Creating \(others.count.counted("further swarm"))")) }
                 // Creating machines would slow the first trials down.
                 let created = await Self.completed(others) {
                     try await $0.create(); return $0
@@ -89,8 +78,17 @@ package struct SurvivalRun: Sendable {
                 if created.count < others.count, !Task.isCancelled {
                     labs.events(.note("Only \((created.count + 1).counted("swarm")) could be created"))
                 }
-                let pool = SwarmPool(first + created, survey: survey, timeout: options.timeout, events: labs.events)
-                (report.results, report.proofs) = await Self.results(of: plan, survey: survey, on: pool)
+                let pool = SwarmPool(first + created, survey: survey, options: options, events: labs.events)
+                (report.results, report.proofs) = await results(of: plan, survey: survey, on: pool)
+                let check = OverrideCheck(
+                    baseline: report.results, twins: plan.twins, tolerance: survey.requestTimeout * 2.5, expect: pool.expect,
+                    run: pool.run)
+                if let outcome = try? await check.check(report.proofs) {
+                    (report.proofs, report.resultsWithAdvice, report.droppedAdvice) = (
+                        outcome.proofs, outcome.results, outcome.dropped
+                    )
+                }
+                report.busyExperiments = pool.busyExperiments
                 (report.isInterrupted, report.duration) = (Task.isCancelled, .seconds(Date().timeIntervalSince(start)))
                 try finished(report)
                 // Taking each lab down would remove its machines, too, but one lab after the other.
@@ -103,10 +101,11 @@ package struct SurvivalRun: Sendable {
 
     /// Does the trials and proves their advice, until the task is cancelled. The trials of services come first, so that their advice, whose
     /// attempts follow each other, can be tried beside the trials of nodes.
-    private static func results(of plan: TrialPlan, survey: Survey, on pool: SwarmPool) async -> ([TrialResult], [Proof]) {
+    private func results(of plan: TrialPlan, survey: Survey, on pool: SwarmPool) async -> ([TrialResult], [Proof]) {
         @Sendable func prove(_ symptoms: [Symptom]) async -> [Proof] {
+            guard options.seeksAdvice else { return [] }
             pool.expect(symptoms.map(\.maxAttempts).reduce(0, +))
-            return await completed(symptoms) { symptom in
+            return await Self.completed(symptoms) { symptom in
                 var attempts = 0
                 let proof = try await Proof.find(for: symptom) { trial, changes in
                     attempts += 1
@@ -116,11 +115,16 @@ package struct SurvivalRun: Sendable {
                 return proof
             }
         }
-        pool.expect(plan.trials.count)
-        let first = await completed(plan.trials.filter { $0.service != nil }) { try await pool.run($0) }
+        @Sendable func repeatedly(_ trial: Trial) async -> TrialResult? {
+            let runs = await Self.completed(Array(0..<options.repetitions)) { _ in try await pool.run(trial) }
+            return runs.isEmpty ? nil : .worst(of: runs)
+        }
+        pool.expect(plan.trials.count * options.repetitions)
+        let first = await Self.completed(plan.trials.filter { $0.service != nil || $0.changesRelease }, repeatedly)
         async let early = prove(
             survey.services.flatMap { Symptom.ofRollouts(of: $0, in: first, twins: plan.twins, survey: survey) })
-        let all = first + (await completed(plan.trials.filter { $0.service == nil }, limit: pool.size) { try await pool.run($0) })
+        let faults = plan.trials.filter { $0.service == nil && !$0.changesRelease }
+        let all = first + (await Self.completed(faults, limit: pool.size, repeatedly))
         let late = await prove(survey.services.flatMap { Symptom.ofFaults(of: $0, in: all, survey: survey) })
         return (all, await early + late)
     }
@@ -145,7 +149,8 @@ package struct SurvivalRun: Sendable {
         if number > 0 { run.events = { _ in } }
         let machines = "machines:\n" + layout.nodes.map { "  \"\($0.name)\": \($0.role)\n" }.joined()
         try await run.withLab(stack.name, machines: machines, from: files[0]) { lab, _ in
-            let swarm = TestSwarm(lab, stack: stack, layout: layout, options: labs.up, timeout: options.timeout)
+            let swarm = TestSwarm(
+                lab, stack: stack, former: options.former?.stack, layout: layout, options: labs.up, timeout: options.timeout)
             try await withSwarms(numbers.dropFirst()) { try await body([swarm] + $0) }
         }
     }
@@ -160,7 +165,7 @@ package struct SurvivalRun: Sendable {
         let machines = topology.machines.count
         // An update that starts first runs twice as many tasks.
         let memory = max(2 * (before.freeMemory - after.freeMemory), machines * (topology.isLight ? 250 : 1024))
-        let machinesPerProcessor = topology.isLight ? 6 : survey.isEmulated ? 1 : 3
+        let machinesPerProcessor = survey.isEmulated ? 1 : 3
         let byProcessors = after.processors * machinesPerProcessor / max(machines, survey.services.count / 2)
         return max(1, min(1 + (after.freeMemory - 1024) / memory, byProcessors, 16))
     }

@@ -79,8 +79,31 @@ import Testing
             return [remedies.secondReplica, remedies.startFirst("update_config")].compactMap { $0?.change }
         }
         #expect(changes { _ in } == ["replicas: 2", "update_config.order: start-first"])
+        #expect(changes { $0.isWebServer["web"] = false } == [])
         #expect(changes { $0.withVolumes = ["web"] } == [])
         #expect(changes { $0.probes[0].scheme = .tcp } == [])
         #expect(changes { $0.probes[0].port = .init(owner: "shop_front", target: 80, number: 8080) } == [])
+    }
+
+    @Test func `a change is not proved by a computer that has become quieter`() async throws {
+        #expect(try await proved { _ in 5 } == nil)
+    }
+
+    @Test func `a single task with state gets no health check for an update, and init only if it was killed`() throws {
+        let project = try Project(web: "volumes: [\"data:/data\"]")
+        #expect(symptoms(project, [TrialResult(.update, failed: 90)]).isEmpty)
+        let check = Remedies(service: project.services[0], survey: project.survey).healthCheck()
+        #expect(try check?.override.text(version: nil).contains("600s") == true)
+    }
+
+    @Test func `a step by hand stands above its line in the override`() throws {
+        let project = try Project(web: "volumes: [/data]")
+        var survey = project.survey
+        survey.data["web"] = [.init(path: "/data", isAnonymous: true)]
+        let remedies = Remedies(service: project.services[0], survey: survey)
+        let changes = [remedies.fixedNode(isOnlyWriter: true), remedies.namedVolumes].compactMap { $0?.override }
+        let text = try StackOverride(changes).text(version: "3.8")
+        #expect(text.contains(/\n {8}# BY HAND: first label.*\n {8}constraints:/), "\(text)")
+        #expect(text.contains(/\n {4}# BY HAND: first copy.*\n {4}volumes:/), "\(text)")
     }
 }

@@ -31,6 +31,13 @@ import Testing
         #expect(error?.description.contains(#"did you mean "update"?"#) == true)
     }
 
+    @Test func `the step from a former release needs its file`() throws {
+        let project = try Project(web: "init: true")
+        #expect(#expect(throws: LabError.self) { try project.plan(only: "upgrade") }?.description.contains("--from") == true)
+        let plan = try TrialPlan(services: project.services, layout: project.layout, only: [], hasFormerRelease: true)
+        #expect(plan.trials.prefix(2).map(\.id) == ["upgrade", "downgrade"])
+    }
+
     @Test func `fifty services are refused unless some trials are chosen`() throws {
         let project = try Project("services:\n" + (1...50).map { "  s\($0): {image: busybox}\n" }.joined())
         #expect(#expect(throws: LabError.self) { try project.plan() }?.description.contains("--only") == true)

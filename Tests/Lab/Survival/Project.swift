@@ -43,11 +43,14 @@ final class Project {
         return survey
     }
 
-    func report(_ results: [TrialResult], maxOutage: Duration? = nil) throws -> SurvivalReport {
-        SurvivalReport(
-            stack: stack, files: [file], layout: layout, survey: survey,
+    func report(_ results: [TrialResult], maxOutage: Duration? = nil, survey: Survey? = nil) throws -> SurvivalReport {
+        var options = SurvivalOptions()
+        options.maxOutage = maxOutage
+        try options.complete(from: stack)
+        return SurvivalReport(
+            stack: stack, files: [file], layout: layout, survey: survey ?? self.survey,
             plan: try TrialPlan(services: services, layout: layout, only: results.map(\.trial.id)),
-            topology: Topology(name: "shop", machines: []), maxOutage: maxOutage, started: Date(), results: results)
+            topology: Topology(name: "shop", machines: []), options: options, started: Date(), results: results)
     }
 }
 

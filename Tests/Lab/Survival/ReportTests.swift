@@ -1,5 +1,6 @@
 import Foundation
 import LabCompose
+import LabCore
 import LabFile
 import Testing
 
@@ -43,7 +44,7 @@ import Testing
         _ = try ReportFiles(in: project.folder, inputs: [project.file]).write(report)
         let page = try String(contentsOf: project.folder.appending(path: "survive.html"), encoding: .utf8)
         #expect(page.contains("&lt;script&gt;") && !page.contains("<script>"))
-        #expect(!report.text.contains("\u{1B}") && !report.junit.contains("<script>"))
+        #expect(!report.text.contains("\u{1B}") && !report.junit.contains("<script>") && !report.markdown.contains("<script>"))
         #expect(try JSONSerialization.jsonObject(with: Data(report.json().utf8)) is [String: Any])
         let labs = try FileManager.default.contentsOfDirectory(
             at: project.folder.appending(path: "survive-labs"), includingPropertiesForKeys: nil)
@@ -73,5 +74,56 @@ import Testing
         let stack = try Stack([project.file, override], environment: [:])
         #expect(stack.version == written && ServiceOutline.all(in: stack)[0]["deploy.update_config.failure_action"] == "rollback")
         #expect(lines.joined().contains("First change") == isMentioned)
+    }
+
+    @Test func `a trial survives only if all its services were asked`() throws {
+        let project = try Project("services: {web: {image: a}, db: {image: b}}")
+        func verdict(_ kind: Trial.Kind, _ subject: String, limit: Duration? = nil, _ change: (inout Survey) -> Void) throws
+            -> String
+        {
+            var survey = project.survey
+            change(&survey)
+            return try project.report([], maxOutage: limit, survey: survey).verdict(of: TrialResult(kind, subject)).rawValue
+        }
+        #expect(try verdict(.blackout, "") { _ in } == "unknown")
+        #expect(try verdict(.blackout, "") { $0.insidePorts["db"] = 1 } == "survived")
+        #expect(try verdict(.kill, "db") { ($0.insidePorts["db"], $0.unwritable["db"]) = (1, "wrong password") } == "unknown")
+        #expect(try verdict(.kill, "db", limit: .seconds(5)) { $0.insidePorts["db"] = 1 } == "unknown")
+        #expect(try verdict(.kill, "db", limit: .seconds(5)) { $0.probes[0].needs = ["db"] } == "survived")
+    }
+
+    @Test func `a busy computer gives no result, unless data are lost`() throws {
+        let project = try Project(web: "init: true")
+        func status(_ damage: Damage.Kind?, load: Double) throws -> Int32 {
+            var result = TrialResult(.kill, failed: 90, damage: damage)
+            result.record(load: load)
+            let report = try project.report([result], maxOutage: .seconds(5))
+            #expect(report.text.contains("too busy") == result.isBusy)
+            return report.exitStatus
+        }
+        #expect(
+            try [status(nil, load: 1), status(nil, load: 20), status(.down, load: 20), status(.lostWrites, load: 20)] == [
+                1, 2, 2, 1,
+            ])
+        #expect(HostLoad.parse("cpu  1\ncpu0 1\ncpu1 1\nprocs_running 41\n") == 20)
+    }
+
+    @Test func `repeated runs report the worst one, and the writes of all`() {
+        var (good, bad) = (TrialResult(.kill, failed: 50), TrialResult(.kill, damage: .lostWrites))
+        (good.writes, bad.writes) = (["web": .init(acknowledged: 10, lost: 0)], ["web": .init(acknowledged: 5, lost: 2)])
+        let worst = TrialResult.worst(of: [good, bad, good])
+        #expect(worst.hasFailed && worst.writes["web"] == .init(acknowledged: 25, lost: 2))
+        #expect(worst.remarks == ["the worst of 3 runs, of which 1 failed"])
+    }
+
+    @Test func `the report says what was not tried, and why red bars are no failure`() throws {
+        let project = try Project(web: "init: true")
+        let report = try project.report([TrialResult(.update, failed: 90)])
+        let page = HTMLReport(report: report, style: "", overrideFile: nil, labFiles: [:]).text
+        for text in [report.text, report.markdown, page] {
+            #expect(
+                text.contains("No node has failed") && text.contains("The longest has lasted") && text.contains("compose.yaml"))
+        }
+        #expect(page.contains("no --max-outage is set"))
     }
 }

@@ -76,6 +76,12 @@ import Testing
         #expect(criteria.progress(of: recovery(isRunning: true), failing: ["web"], at: 50.1) == .ended(state))
     }
 
+    @Test func `a task that does not answer inside the network is not back`() {
+        #expect(criteria.progress(of: recovery(isRunning: true), failing: [], silent: ["web"], at: 50) == .recovering)
+        let state = StackState(missing: ["web": "runs, but does not answer"], since: 10)
+        #expect(criteria.progress(of: recovery(isRunning: true), failing: [], silent: ["web"], at: 50.1) == .ended(state))
+    }
+
     @Test func `an idle swarm that lacks a task has given up`() {
         #expect(criteria.progress(of: recovery(isRunning: false), failing: [], at: 16) == .recovering)
         let state = StackState(missing: ["web": "has 0 of 1 tasks: the swarm starts no new one"], since: 10)

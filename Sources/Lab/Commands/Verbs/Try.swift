@@ -13,8 +13,8 @@ struct Try: LabVerb {
             Creates a manager and two workers, loads the images that are on this host, deploys the file as a stack, and removes \
             everything afterwards. Exit status: 0 if all services run, 1 if not, 2 if the file cannot be deployed.
 
-            With --survive, the swarm has three managers, and the exit status is also 1 if a service never comes back, loses its data, \
-            or exceeds --max-outage.
+            With --survive, the swarm has three managers, and the exit status is also 1 if a service never comes back, loses its data \
+            or an acknowledged write, or exceeds --max-outage.
             """)
 
     @OptionGroup var options: LabOptions
@@ -36,12 +36,20 @@ struct Try: LabVerb {
     @Option(help: ArgumentHelp("Time limit for the services to start, or to come back. (default: 5m)", valueName: "time"))
     var timeout: TimeArgument?
 
+    @Option(help: ArgumentHelp("Content of an external secret. (default with --survive: a random value)", valueName: "name=file"))
+    var secret: [String] = []
+
+    @Option(help: ArgumentHelp("Content of an external config.", valueName: "name=file"))
+    var config: [String] = []
+
     @Argument(help: "Compose files; later ones override earlier ones.", completion: .file(extensions: ["yaml", "yml"]))
     var files: [String]
 
     var remote: RemoteUse {
-        .init(
-            lab: nil, placement: prints ? .here : .trying(files), reads: files + up.files, writes: survival.writes, relay: .output
+        let contents = (secret + config).map { String($0.drop { $0 != "=" }.dropFirst()) }
+        return .init(
+            lab: nil, placement: prints ? .here : .trying(files), reads: files + up.files + survival.from + contents,
+            writes: survival.writes, relay: .output
         )
     }
 
@@ -54,8 +62,9 @@ struct Try: LabVerb {
         }
     }
 
-    static func stack(of files: [String]) throws -> Stack {
-        try Stack(files.map { URL(filePath: $0) }, environment: ProcessInfo.processInfo.environment, manager: "manager-1")
+    static func stack(of files: [String], name: String? = nil) throws -> Stack {
+        try Stack(
+            files.map { URL(filePath: $0) }, name: name, environment: ProcessInfo.processInfo.environment, manager: "manager-1")
     }
 
     func run() async throws {
@@ -73,7 +82,8 @@ struct Try: LabVerb {
         (run.isFaithful, run.engine) = (up.isFaithful, try up.engine())
         guard !survival.survive else { return try await survive(stack, on: run, progress: progress) }
         let status = try await run.run(
-            stack, from: file, managers: managers ?? 1, workers: workers ?? 2, timeout: timeout?.duration ?? .seconds(300)
+            supply(for: [stack]).applied(to: stack), from: file, managers: managers ?? 1, workers: workers ?? 2,
+            timeout: timeout?.duration ?? .seconds(300)
         ) { status, lab in
             progress.finish()
             try await status.print(in: lab)
@@ -83,30 +93,50 @@ struct Try: LabVerb {
         if !status.isComplete { throw ExitCode(1) }
     }
 
+    private func supply(for stacks: [Stack]) throws -> ExternalSupply {
+        try ExternalSupply(for: stacks, files: [.secret: secret, .config: config], isComplete: survival.survive)
+    }
+
     private func survive(_ stack: Stack, on labs: TrialRun, progress: ProgressPrinter) async throws {
         var settings = try survival.settings()
-        (settings.managers, settings.workers, settings.timeout) = (managers, workers, timeout?.duration ?? settings.timeout)
+        (settings.managers, settings.workers, settings.chosenTimeout) = (managers, workers, timeout?.duration)
+        settings.commandLine = survival.shown(Array(CommandLine.arguments.dropFirst()))
+        let former = survival.from.isEmpty ? nil : try Self.stack(of: survival.from, name: stack.name)
+        let supply = try supply(for: [stack] + [former].compactMap(\.self))
+        settings.supply = supply
+        settings.former = former.map { (supply.applied(to: $0), survival.from.map { URL(filePath: $0) }) }
         let inputs = files.map { URL(filePath: $0) }
-        let run = try SurvivalRun(stack, files: inputs, options: settings, labs: labs)
+        let run = try SurvivalRun(supply.applied(to: stack), files: inputs, options: settings, labs: labs)
         let output = try ReportFiles(in: survival.output.map { URL(filePath: $0) } ?? .currentDirectory(), inputs: inputs)
-        let junit = survival.junit.map { URL(filePath: $0).absoluteURL }
-        if let junit, !FileManager.default.isWritableFile(atPath: junit.deletingLastPathComponent().path) {
-            throw LabError("--junit: cannot write to the folder \(junit.deletingLastPathComponent().path): create it first")
-        }
+        let (junit, summary) = (
+            try Self.target(survival.junit, of: "--junit"), try Self.target(survival.summary, of: "--summary")
+        )
         let stream = survival.format == .json ? CommandContext.Stream.errors : .output
         var exitStatus: Int32 = 1
         try await run.run { status, lab in
             progress.finish()
             try await status.print(in: lab, to: stream)
             Terminal.print("The stack does not start, so there are no trials", to: stream)
+            if let summary { try GitHubReport.append("### Stack \(GitHubReport.cell(stack.name)) does not start\n", to: summary) }
         } finished: { report in
             progress.finish()
             Terminal.print("\n" + report.text, to: stream)
             if survival.format == .json { Terminal.write(try report.json() + "\n", to: .output) }
             if let junit { try Data(report.junit.utf8).write(to: junit, options: .atomic) }
+            if let summary { try GitHubReport.append(report.markdown, to: summary) }
             for line in try output.write(report) { Terminal.print(line, to: stream) }
             exitStatus = report.exitStatus
         }
         if exitStatus != 0 { throw ExitCode(exitStatus) }
+    }
+
+    /// Returns the file of an option, after a check that is better done before the trials.
+    private static func target(_ path: String?, of option: String) throws -> URL? {
+        guard let file = path.map({ URL(filePath: $0).absoluteURL }) else { return nil }
+        let folder = file.deletingLastPathComponent().path
+        guard FileManager.default.isWritableFile(atPath: folder) else {
+            throw LabError("\(option): cannot write to the folder \(folder): create it first")
+        }
+        return file
     }
 }

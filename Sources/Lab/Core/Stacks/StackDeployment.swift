@@ -30,7 +30,7 @@ public struct StackDeployment: Sendable {
 
     /// Loads the images of this computer, and says what a swarm ignores.
     ///
-    /// - Returns: the stack with these builds, for ``submit(_:on:anew:)``.
+    /// - Returns: the stack with these builds, for ``submit(_:on:anew:prunes:)``.
     package func prepare(on manager: String) async throws -> Stack {
         var stack = stack
         if stack.dependsOnClient, let version = try await run("docker --version", on: manager).text.firstMatch(of: #/\d{1,4}/#) {
@@ -43,7 +43,9 @@ public struct StackDeployment: Sendable {
     }
 
     /// Gives a prepared stack and its mounted files to the swarm, without waiting for its services.
-    package func submit(_ stack: Stack, on manager: String, anew: Bool) async throws {
+    ///
+    /// - Parameter prunes: removes the services that the stack no longer has.
+    package func submit(_ stack: Stack, on manager: String, anew: Bool, prunes: Bool = false) async throws {
         try await StackMounts(lab: lab, sources: stack.mounts).copy(anew: anew)
         for network in stack.externalNetworks {
             // Fails if the swarm has it already.
@@ -51,7 +53,7 @@ public struct StackDeployment: Sendable {
                 "docker network create --driver overlay --attachable -- \(ShellWord.quote(network))", on: manager)
             if created.succeeded { lab.events(.note("Created the external network \(network)")) }
         }
-        try await deploy(stack, on: manager)
+        try await deploy(stack, on: manager, prunes: prunes)
     }
 
     /// Removes the services, configs and secrets of the stack.
@@ -76,12 +78,14 @@ public struct StackDeployment: Sendable {
             .note("docker stack deploy would refuse the original (\(reason.prefix(200))); lab try --print shows what it accepts"))
     }
 
-    private func deploy(_ stack: Stack, on manager: String) async throws {
+    private func deploy(_ stack: Stack, on manager: String, prunes: Bool) async throws {
         let files = stack.attachments.merging(["stack.yaml": Data(try stack.text().utf8)]) { $1 }
-        let arguments = [stack.name] + files.flatMap { [$0, $1.base64EncodedString()] }
+        let arguments = [stack.name, "\(prunes)"] + files.flatMap { [$0, $1.base64EncodedString()] }
         let deployed = try await run(ShellScript(PackageResources.deploy_stack_sh).text(with: arguments), on: manager)
         guard deployed.succeeded else {
-            let hint = "\nIf something is missing in the new swarm: keep the swarm with --keep, create it there, and try again"
+            let hint =
+                "\nGive an external secret with --secret NAME=FILE, and a config with --config NAME=FILE. "
+                + "If something else is missing in the new swarm: keep the swarm with --keep, create it there, and try again"
             let isHelpful = lab.isTemporary && deployed.errorText.contains("not found")
             throw LabError("the stack is refused: \(deployed.errorText.trimmed)" + (isHelpful ? hint : ""))
         }

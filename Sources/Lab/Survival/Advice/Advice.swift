@@ -28,7 +28,10 @@ struct Proof: Sendable {
             guard symptom.isBetter(smaller.after, than: symptom.before) else { continue }
             if best.map({ symptom.isBetter($0.after, than: smaller.after) }) != true { best = smaller }
         }
-        return best
+        guard let best, symptom.damages(in: best.after).weight == symptom.damages(in: symptom.before).weight else { return best }
+        // Fewer failed requests may be the effect of a quieter computer, so the trial runs once more without the change.
+        let control = try await run(symptom.trial, StackOverride())
+        return control.error == nil && symptom.isBetter(best.after, than: control) ? best : nil
     }
 }
 

@@ -13,6 +13,16 @@ struct Remedy: Sendable, Hashable {
     var override: StackOverride
     /// The label that one node needs for this change.
     var nodeLabel: String?
+    /// What the user has to do or to check before deploying the change.
+    private(set) var precautions: [String] = []
+
+    /// Adds a precaution, which the override file shows above a key.
+    fileprivate func needing(_ precaution: String, at key: String) -> Remedy {
+        var remedy = self
+        remedy.precautions.append(precaution)
+        remedy.override.comment("BY HAND: \(precaution)", on: key, of: service)
+        return remedy
+    }
 }
 
 /// The remedies that fit the settings of a service. Each is nil if the service does not have its flaw, or if it would risk data.
@@ -41,7 +51,8 @@ struct Remedies {
         guard replaces || !isChecked, survey.isProbed(service.name), let command = survey.checkCommands[service.name] else {
             return nil
         }
-        let start = Int((survey.startTime * (survey.isEmulated ? 3 : 1) * 1.5).seconds.rounded())
+        // A server with data may need long to recover them, and a healthy task does not wait for the end of this period.
+        let start = max(mayHaveState ? 600 : 0, Int((survey.startTime * (survey.isEmulated ? 3 : 1) * 1.5).seconds.rounded()))
         let settings: [String: ComposeValue] = [
             "healthcheck.test": .list([.text("CMD-SHELL"), .text(command)]),
             "healthcheck.interval": .text(survey.isEmulated ? "5s" : "2s"),
@@ -64,6 +75,18 @@ struct Remedies {
         guard !service.rollout(config).startsFirst, !mayHaveState, !service.publishesOnHost else { return nil }
         let flaw = "is stopped before its successor starts" + (config == "rollback_config" ? " in a rollback" : "")
         return setting("deploy.\(config).order", to: "start-first", because: flaw)
+    }
+
+    /// Keeps two tasks from having the same volume.
+    var oneWriter: Remedy? {
+        let configs = ["update_config", "rollback_config"].filter { service.rollout($0).startsFirst }
+        guard let first = configs.first else { return nil }
+        return Remedy(
+            service: service.name, key: "deploy.\(first).order",
+            flaw: "starts its successor on the volume that it still writes to",
+            change: configs.map { "\($0).order: stop-first" }.joined(separator: ", "),
+            override: StackOverride(
+                configs.map { StackOverride(service: service.name, ["deploy.\($0).order": .text("stop-first")]) }))
     }
 
     func stopFirst(_ config: String) -> Remedy? {
@@ -94,9 +117,10 @@ struct Remedies {
         return remedy
     }
 
-    /// A task that the swarm has to kill is away for at least its grace period.
-    func initProcess(after outage: Duration) -> Remedy? {
-        guard outage >= service.gracePeriod, service.gracePeriod >= Traffic.slowness, service["init"] != "true" else {
+    /// A task that ignores the signal to stop is killed after its grace period.
+    func initProcess(after result: TrialResult) -> Remedy? {
+        let wasKilled = result.timeline.spans.contains { $0.service == service.name && $0.wasKilled }
+        guard wasKilled, service.gracePeriod >= Traffic.slowness, service["init"] != "true" else {
             return nil
         }
         return setting("init", to: "true", because: "ignores the signal to stop, so the swarm waits before it kills it")
@@ -154,6 +178,7 @@ struct Remedies {
             return nil
         }
         return setting("deploy.replicas", to: "2", because: "has only one replica")
+            .needing("check that \(service.name) keeps no sessions or other state in memory", at: "deploy.replicas")
     }
 
     // MARK: Places
@@ -173,7 +198,11 @@ struct Remedies {
         }
         return Remedy(
             service: service.name, key: "volumes", flaw: "can move to another node, but its data cannot", change: change,
-            override: StackOverride(service: service.name, settings), nodeLabel: label)
+            override: StackOverride(service: service.name, settings), nodeLabel: label
+        )
+        .needing(
+            "first label the node that has the data: docker node update --label-add \(label)=yes NODE",
+            at: "deploy.placement.constraints")
     }
 
     var namedVolumes: Remedy? {
@@ -192,7 +221,9 @@ struct Remedies {
         return Remedy(
             service: service.name, key: "volumes",
             flaw: "keeps \(paths.joined(separator: " and ")) in a volume without a name, which each task gets anew",
-            change: "volumes: [\(zip(names, paths).map { "\($0):\($1)" }.joined(separator: ", "))]", override: override)
+            change: "volumes: [\(zip(names, paths).map { "\($0):\($1)" }.joined(separator: ", "))]", override: override
+        )
+        .needing("first copy the data of the running task into the new volume, which is empty", at: "volumes")
     }
 
     var anyNode: Remedy? {

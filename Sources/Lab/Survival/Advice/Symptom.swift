@@ -12,7 +12,7 @@ struct Symptom: Sendable {
     let candidates: [Remedy]
 
     /// The number of trials that the search for a proof needs at most.
-    var maxAttempts: Int { candidates.count == 1 ? 1 : candidates.count + 1 }
+    var maxAttempts: Int { (candidates.count == 1 ? 1 : candidates.count + 1) + (countsRequests ? 1 : 0) }
 
     func damages(in result: TrialResult) -> [Damage] {
         result.damages.filter { $0.service == service && kinds.contains($0.kind) }
@@ -22,17 +22,11 @@ struct Symptom: Sendable {
     func isBetter(_ result: TrialResult, than other: TrialResult) -> Bool {
         guard result.error == nil else { return false }
         guard other.error == nil else { return true }
-        let (own, others) = (weight(of: result), weight(of: other))
+        let (own, others) = (damages(in: result).weight, damages(in: other).weight)
         guard own == others else { return own < others }
         let (failed, before) = (result.tally.failed, other.tally.failed)
-        return countsRequests && result.outage != .never
+        return countsRequests && result.outage != .never && !other.isBusy
             && (before >= 2 && failed * 3 <= before || before >= 40 && failed * 2 <= before)
-    }
-
-    private func weight(of result: TrialResult) -> Int {
-        Damage.Kind.allCases.enumerated().filter { _, kind in damages(in: result).contains { $0.kind == kind } }.reduce(0) {
-            $0 + 1 << $1.offset
-        }
     }
 }
 
@@ -80,11 +74,18 @@ extension Symptom {
                     order + [blocked, remedies.noToleratedFailures, remedies.automaticRollback, check])
             }
             guard !isDown else { return Symptom(service, result, as: trial, [.down], [remedies.stopFirst(config)]) }
+            guard !result.has(.sharedVolume, in: service) else {
+                return Symptom(service, result, as: trial, [.down, .sharedVolume], [remedies.oneWriter])
+            }
             guard result.tally.failed >= 2 else { return nil }
+            // A health check cannot shorten the gap of a single task that stops first.
+            let overlaps =
+                service.isGlobal || service.replicas > 1 || service.rollout(config).startsFirst
+                || remedies.startFirst(config) != nil
             // Without an outage, only slow requests have failed.
             let candidates =
                 result.tally.outage > .zero
-                ? [remedies.initProcess(after: result.tally.outage), remedies.healthCheck()] + order : []
+                ? [remedies.initProcess(after: result), overlaps ? remedies.healthCheck() : nil] + order : []
             return Symptom(service, result, as: trial, [.down], countsRequests: true, [remedies.gracePeriod] + candidates)
         }
     }
@@ -98,7 +99,7 @@ extension Symptom {
         let gap = faults.first {
             $0.trial.service == service.name && !$0.has(.down, in: service) && $0.tally.outage > .seconds(1)
         }
-        let losses = faults.filter { $0.has(.lostData, in: service) }
+        let losses = (faults + results.filter { $0.trial.kind == .update }).filter { $0.has(.lostData, in: service) }
         let isOnlyWriter = survey.services.allSatisfy {
             $0.name == service.name || $0.writableSources.isDisjoint(with: service.writableSources)
         }

@@ -13,6 +13,15 @@ struct ServiceOutline: Sendable {
         let delay: Duration
     }
 
+    struct Mount {
+        /// The name of a volume or the path of a folder; nil for a volume without a name.
+        let source: String?
+        let target: String
+        let isVolume: Bool
+        /// False also for the folders of the node's system.
+        let isWritable: Bool
+    }
+
     /// The name in the Compose file.
     let name: String
     /// The name in the swarm.
@@ -53,16 +62,41 @@ struct ServiceOutline: Sendable {
     var isTraefik: Bool { self["image"]?.contains(#/(^|\/)traefik([:@]|$)/#) ?? false }
     var hasMounts: Bool { !(value["volumes"]?.items ?? []).isEmpty }
 
-    /// The paths in the container of volumes and folders to which the service may write its data.
-    var writablePaths: [String] { writableMounts.compactMap { $0["target"]?.string } }
-    /// The names of these volumes, and the paths of these folders on the nodes.
-    var writableSources: Set<String> { Set(writableMounts.compactMap { $0["source"]?.string }) }
+    /// The last part of the image's name, without the tag.
+    var imageName: String { String(self["image"]?.prefix { $0 != "@" }.split(separator: "/").last?.prefix { $0 != ":" } ?? "") }
 
-    private var writableMounts: [ComposeValue] {
-        (value["volumes"]?.items ?? []).filter { mount in
+    /// The words of `entrypoint` and `command`.
+    var commandText: String {
+        ["entrypoint", "command"].flatMap { value[$0]?.items ?? [] }.compactMap(\.string).joined(separator: " ")
+    }
+
+    /// True if the service runs the program of its image, or a database server.
+    var runsOwnServer: Bool {
+        let words = commandText.split { $0.isWhitespace || "/'\";".contains($0) }.map(String.init)
+        // `postgres` is also the name of a user and of a host.
+        let isClient = words.contains { ["psql", "pg_dump", "pg_dumpall", "pg_isready", "--sentinel"].contains($0) }
+        return words.first?.hasPrefix("-") ?? true || !isClient && words.contains { Database(program: $0) != nil }
+    }
+
+    /// The constraints that may bind the service to one node.
+    var pins: Set<String> {
+        let binding = constraints.filter { $0.isEqual && ($0.isAboutName || $0.label != nil || $0.key.lowercased() == "node.id") }
+        return Set(binding.map { "\($0.key)==\($0.value)".lowercased() })
+    }
+
+    /// The paths in the container of volumes and folders to which the service may write its data.
+    var writablePaths: [String] { mounts.filter(\.isWritable).map(\.target) }
+    /// The names of these volumes, and the paths of these folders on the nodes.
+    var writableSources: Set<String> { Set(mounts.filter(\.isWritable).compactMap(\.source)) }
+
+    var mounts: [Mount] {
+        (value["volumes"]?.items ?? []).compactMap { mount in
+            guard let target = mount["target"]?.string else { return nil }
             let (kind, source) = (mount["type"]?.string, mount["source"]?.string ?? "")
             let isSystem = source.wholeMatch(of: #/\/|\/(dev|etc|proc|run|sys|tmp|var\/(run|log|lib\/docker))(\/.*)?/#) != nil
-            return mount["read_only"]?.isFalse ?? true && (kind == "volume" || kind == "bind" && !isSystem)
+            return Mount(
+                source: source.isEmpty ? nil : source, target: target.replacing(#/(.)\/+$/#) { $0.1 }, isVolume: kind == "volume",
+                isWritable: mount["read_only"]?.isFalse ?? true && (kind == "volume" || kind == "bind" && !isSystem))
         }
     }
 

@@ -4,21 +4,25 @@ import Processes
 struct Trial: Sendable, Hashable {
     /// The raw values are the words of `--only`.
     enum Kind: String, Sendable, CaseIterable {
-        case update, release, rollback, kill, power, drain, reboot, cut, leader, blackout
+        case update, release, rollback, kill, power, drain, reboot, cut, leader, blackout, upgrade, downgrade
 
         static let ofServices: [Kind] = [.update, .release, .rollback, .kill]
         static let ofNodes: [Kind] = [.power, .drain, .reboot, .cut]
+        /// The step from the former release of the stack, and the way back.
+        static let ofReleases: [Kind] = [.upgrade, .downgrade]
     }
 
     let kind: Kind
-    /// The name of a service or a node; empty for all machines.
+    /// The name of a service or a node; empty for the whole stack.
     let subject: String
 
     var service: String? { Kind.ofServices.contains(kind) ? subject : nil }
-    var node: String? { service == nil && kind != .blackout ? subject : nil }
+    var node: String? { service == nil && !subject.isEmpty ? subject : nil }
+    var changesRelease: Bool { Kind.ofReleases.contains(kind) }
+    var cutsPower: Bool { [.power, .leader, .blackout].contains(kind) }
 
     /// The word with which `--only` chooses this trial.
-    var id: String { kind == .leader || kind == .blackout ? kind.rawValue : "\(kind.rawValue):\(subject)" }
+    var id: String { kind == .leader || subject.isEmpty ? kind.rawValue : "\(kind.rawValue):\(subject)" }
 
     /// Returns true if a majority of the managers stays connected during the trial.
     func keepsQuorum(of managers: [String]) -> Bool { kind == .drain || managers.count { $0 != node } * 2 > managers.count }
@@ -42,6 +46,8 @@ struct Trial: Sendable, Hashable {
         case .cut: "\(subject) is cut off"
         case .leader: "the leader \(subject) loses power"
         case .blackout: "all machines off and on"
+        case .upgrade: "step from the former release"
+        case .downgrade: "way back to the former release"
         }
     }
 }

@@ -7,6 +7,8 @@ struct TrialPlan: Sendable {
     private(set) var trials: [Trial] = []
     /// The trials that are left out, each with the one that stands for it.
     private(set) var twins: [(trial: Trial, same: Trial)] = []
+    /// The trials that `--only` has not chosen.
+    private(set) var unchosen: [Trial] = []
 
     /// More would take hours on a laptop.
     private static let maxTrials = 120
@@ -15,7 +17,7 @@ struct TrialPlan: Sendable {
     ///   - services: those that keep running.
     ///   - words: the values of `--only`: kinds, services, nodes, or `KIND:NAME`. Empty for all trials.
     /// - Throws: ``LabError`` if a word chooses nothing, or if there are no trials or too many.
-    init(services: [ServiceOutline], layout: Layout, only words: [String]) throws {
+    init(services: [ServiceOutline], layout: Layout, only words: [String], hasFormerRelease: Bool = false) throws {
         guard !services.isEmpty else {
             throw LabError(
                 "the stack has no service that keeps running, so there is nothing to survive; lab try alone runs its jobs")
@@ -24,7 +26,8 @@ struct TrialPlan: Sendable {
         let tenants = Dictionary(
             uniqueKeysWithValues: layout.nodes.map { ($0.name, layout.services(on: $0.name).filter(names.contains)) })
         let nodes = (layout.nodes.dropFirst() + layout.nodes.prefix(1)).filter { tenants[$0.name] != [] }
-        var all = services.flatMap { service in Trial.Kind.ofServices.map { Trial(kind: $0, subject: service.name) } }
+        var all = hasFormerRelease ? Trial.Kind.ofReleases.map { Trial(kind: $0, subject: "") } : []
+        all += services.flatMap { service in Trial.Kind.ofServices.map { Trial(kind: $0, subject: service.name) } }
         all += nodes.flatMap { node in Trial.Kind.ofNodes.map { Trial(kind: $0, subject: node.name) } }
         all += [Trial(kind: .leader, subject: layout.leader), Trial(kind: .blackout, subject: "")]
 
@@ -36,6 +39,9 @@ struct TrialPlan: Sendable {
         }
         let known = Set(all.flatMap(aliases))
         if let word = words.first(where: { !known.contains($0) }) {
+            if Trial.Kind.ofReleases.map(\.rawValue).contains(word) {
+                throw LabError("--only \(word) needs the Compose file of the former release: add --from FILE")
+            }
             let meant = Spelling.closest(to: word, among: known.sorted()).map { "; did you mean \"\($0)\"?" } ?? ""
             throw LabError(
                 "--only: \(word.quoted()) chooses no trial\(meant)\nName a kind (\(Trial.Kind.allCases.map(\.rawValue).joined(separator: ", "))), "
@@ -56,7 +62,8 @@ struct TrialPlan: Sendable {
             return [(trial.kind == .leader ? .power : trial.kind).rawValue, rank] + tenants[node.name, default: []]
         }
         var seen: [[String]: Trial] = [:]
-        for trial in all where words.isEmpty || aliases(of: trial).contains(where: words.contains) {
+        unchosen = all.filter { !words.isEmpty && !aliases(of: $0).contains(where: words.contains) }
+        for trial in all where !unchosen.contains(trial) {
             if let same = seen[essence(of: trial)] {
                 twins.append((trial, same))
             } else {

@@ -74,10 +74,11 @@ struct ProbeConnection: Sendable {
     ///
     /// - Parameter pause: the time before the last bytes of the request, as from a client with a bad connection.
     func request(keepsAlive: Bool = false, pause: Duration = .zero) async throws(Failure) -> Response {
-        let headers: HTTPHeaders = [
+        var headers: HTTPHeaders = [
             "Host": probe.host ?? "\(address):\(probe.port.number)", "User-Agent": "lab", "Accept": "*/*",
             "Connection": keepsAlive ? "keep-alive" : "close",
         ]
+        for header in probe.headers { headers.replaceOrAdd(name: header.name, value: header.value) }
         let head = HTTPRequestHead(version: .http1_1, method: .GET, uri: probe.path, headers: headers)
         let response = channel.eventLoop.submit {
             let pipeline = channel.pipeline.syncOperations

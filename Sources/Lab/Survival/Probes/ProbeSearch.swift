@@ -13,13 +13,6 @@ struct ProbeSearch: Sendable {
         var isOutage = false
     }
 
-    private enum Answer: Equatable {
-        case none
-        /// The server has accepted a TCP connection.
-        case open
-        case response(ProbeConnection.Response)
-    }
-
     private enum Result: Sendable {
         case found(Probe, after: Duration)
         case failed(BlindSpot)
@@ -32,6 +25,10 @@ struct ProbeSearch: Sendable {
     let timeout: Duration
     /// The time that servers get to begin answering.
     let startTime: Duration
+    var headers: [Header] = []
+
+    /// The reason for the blind spot of a service that no client outside can ask directly.
+    static let withoutPort = "it publishes no fixed TCP port, and has no route of Traefik with a port"
 
     /// The ports that take Traefik's place if the stack only has its labels.
     static func directPorts(for services: [ServiceOutline]) -> StackOverride {
@@ -69,15 +66,13 @@ struct ProbeSearch: Sendable {
         var delay = SuspendingClock.now - start
         let wished = probes
         let searches = services.filter { service in !wished.contains { $0.service == service.name } }.flatMap(candidates)
-        let results = try await withThrowingTaskGroup(of: (Int, Result).self) { group in
-            for (index, candidates) in searches.enumerated() { group.addTask { (index, try await first(of: candidates)) } }
-            return try await group.reduce(into: []) { $0.append($1) }.sorted { $0.0 < $1.0 }.map(\.1)
-        }
+        let results = try await searches.concurrentCompactMap { try await first(of: $0) }
         var blindSpots: [BlindSpot] = []
         for result in results {
             switch result {
             case .found(let probe, let time):
-                probes.append(probe)
+                // A redirect may have led to the page of another probe.
+                if !probes.contains(probe) { probes.append(probe) }
                 delay = max(delay, time)
             case .failed(let spot): blindSpots.append(spot)
             }
@@ -85,7 +80,7 @@ struct ProbeSearch: Sendable {
         for service in services where !(probes.map(\.service) + blindSpots.map(\.service)).contains(service.name) {
             blindSpots.append(
                 BlindSpot(
-                    service: service.name, reason: "it publishes no fixed TCP port, and has no route of Traefik with a port"))
+                    service: service.name, reason: Self.withoutPort))
         }
         return (probes, blindSpots.sorted { $0.service < $1.service }, delay)
     }
@@ -128,7 +123,12 @@ struct ProbeSearch: Sendable {
         let service = wish.service ?? (owner.isTraefik ? routed : nil)?.name ?? owner.name
         let schemes =
             wish.scheme.map { [$0] } ?? (wish.path == "/" && wish.host == nil ? [.http, .https, .tcp] : [.http, .https])
-        let candidates = schemes.map { Probe(service: service, port: port, scheme: $0, host: wish.host, path: wish.path) }
+        let candidates = schemes.map {
+            Probe(
+                service: service, port: port, scheme: $0, host: wish.host, path: wish.path,
+                headers: wish.login.map { [$0] } ?? [],
+                wish: wish.text)
+        }
         switch try await first(of: candidates, isWished: true) {
         case .found(let probe, _): return probe
         case .failed(let spot): throw LabError("--probe \(wish.text) fails before any trial: \(spot.reason)")
@@ -145,6 +145,7 @@ struct ProbeSearch: Sendable {
             var spot: BlindSpot?
             // A port that speaks HTTP is no plain TCP port, whatever its status.
             for var probe in candidates where probe.scheme != .tcp || spot == nil {
+                probe.headers = headers + probe.headers
                 let answer = await ask(probe)
                 // The server may have begun to listen after the other candidates were tried.
                 if answer == .open, let openAfter { return .found(probe, after: openAfter) }
@@ -155,8 +156,8 @@ struct ProbeSearch: Sendable {
                 secure.scheme = .https
                 if probe.scheme == .http, response.status == 400, await ask(secure) != .none { continue }
                 if probe.accepts(status: response.status), await comesFromService(response, to: probe, isWished: isWished) {
-                    probe.acceptsNotFound = response.status == 404
-                    return .found(probe, after: delay)
+                    (probe.acceptsNotFound, probe.status) = (response.status == 404, response.status)
+                    return .found(await following(response, of: probe) ?? probe, after: delay)
                 }
                 if spot?.isOutage != true {
                     spot = BlindSpot(
@@ -186,16 +187,30 @@ struct ProbeSearch: Sendable {
         return other.status != response.status
     }
 
-    private func ask(_ probe: Probe) async -> Answer {
-        for address in addresses.prefix(probe.port.isOnHost ? addresses.count : 1) {
-            guard let connection = try? await ProbeConnection(to: address, for: probe, timeout: timeout) else { continue }
-            defer { connection.close() }
-            do {
-                guard probe.scheme == .tcp else { return .response(try await connection.request()) }
-                try await connection.checkOpen()
-                return .open
-            } catch { return .none }
+    /// Follows the redirects within a site, because a redirect shows nothing of the services behind it.
+    ///
+    /// - Returns: the probe for the page at their end; nil if there is no good one.
+    private func following(_ response: ProbeConnection.Response, of probe: Probe) async -> Probe? {
+        var (probe, response) = (probe, response)
+        for _ in 0..<5 {
+            guard (300..<400).contains(response.status), let target = response.location.flatMap(URLComponents.init),
+                target.host.map({ $0 == probe.host || probe.host == nil && addresses.contains($0) }) ?? true,
+                target.percentEncodedPath.hasPrefix("/")
+            else { return nil }
+            probe.path = target.percentEncodedPath + (target.percentEncodedQuery.map { "?\($0)" } ?? "")
+            if target.scheme == "https", probe.scheme == .http, !probe.headers.contains(.forwardedHTTPS) {
+                if let secure = ports.first(where: { $0.owner == probe.port.owner && $0.target % 1000 == 443 }) {
+                    (probe.scheme, probe.port) = (.https, secure)
+                } else {
+                    probe.headers.append(.forwardedHTTPS)
+                }
+            }
+            guard case .response(let next) = await ask(probe) else { return nil }
+            (response, probe.status) = (next, next.status)
+            if (200..<300).contains(next.status) { return probe }
         }
-        return .none
+        return nil
     }
+
+    private func ask(_ probe: Probe) async -> Probe.Answer { await probe.ask(addresses, timeout: timeout) }
 }

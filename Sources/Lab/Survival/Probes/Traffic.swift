@@ -58,7 +58,7 @@ final class Traffic: Sendable {
     ///
     /// - Parameter focus: the service whose probes get the full rate; nil for all.
     func during<Result: Sendable>(focus: String? = nil, _ work: () async throws -> Result) async throws -> Result {
-        let main = probes.indices.filter { focus == nil || probes[$0].service == focus }
+        let main = probes.indices.filter { focus.map(probes[$0].concerns) ?? true }
         func stretch(_ count: Int) -> Int { min(5, 1 + max(0, count - 1) / Self.probesAtFullRate) }
         return try await withThrowingDiscardingTaskGroup { group in
             defer { group.cancelAll() }

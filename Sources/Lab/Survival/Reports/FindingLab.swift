@@ -18,12 +18,13 @@ struct FindingLab {
     /// The Compose file beside the labs that puts the tasks where they were in the trials.
     static let placementFile = "placement.yaml"
 
-    /// Returns a lab for each trial that has failed, or has led to advice.
+    /// Returns a lab for each trial that has failed or has led to advice, if steps can show its finding.
     static func all(in report: SurvivalReport, folder: URL) -> [FindingLab] {
         let twins = report.proofs.map(\.symptom).filter { $0.trial != $0.before.trial }.map { ($0.trial, $0.before) }
         return (report.results.map { ($0.trial, $0) } + twins).compactMap { trial, result in
-            let proofs = report.proofs.filter { $0.symptom.trial == trial }
-            guard !proofs.isEmpty || report.verdict(of: result) == .failed else { return nil }
+            let proofs = report.proofs.filter { $0.symptom.trial == trial && !$0.symptom.kinds.contains(.sharedVolume) }
+            let isShown = result.damages.contains { [.down, .lostData].contains($0.kind) } || report.exceedsLimit(result)
+            guard !trial.changesRelease, !proofs.isEmpty || isShown && report.verdict(of: result) == .failed else { return nil }
             var tolerance: Double? =
                 proofs.contains { $0.symptom.countsRequests && $0.symptom.damages(in: result).isEmpty } ? 0.4 : nil
             if let limit = report.maxOutage, report.exceedsLimit(result), result.tally.outage > .zero {
@@ -99,7 +100,17 @@ struct FindingLab {
         let labels = report.layout.labels(of: .init(name: "", isManager: false), isOpen: true).keys.sorted().map {
             "--label-add \($0)=yes"
         }
-        var steps: [Step] = [
+        var steps: [Step] = report.options.supply.entries.map { entry in
+            let source =
+                entry.file.map { "cat \(ShellWord.quote(URL(filePath: $0).path(from: folder)))" }
+                ?? "printf %s $RANDOM$RANDOM$RANDOM"
+            let creation = ShellWord.quote("docker \(entry.data.kind) create \(ShellWord.quote(entry.data.name)) -")
+            return [
+                "name": Self.text("create the \(entry.data.kind) \(entry.data.name)"), "on": "host",
+                "run": Self.script("\(source) | docker-machine ssh \(report.layout.leader) \(creation)"),
+            ]
+        }
+        steps += [
             [
                 "name": "deploy the stack",
                 "deploy": Self.flow(["files": Node(files.map(Self.text)), "name": Self.text(report.stack.name)]),
@@ -160,11 +171,19 @@ struct FindingLab {
             probe.port.isDynamic
             ? "$(docker-machine ssh \(report.layout.leader) \(ShellWord.quote(inspection)) | head -n 1)" : "\(probe.port.number)"
         let site = probe.host.map(ShellWord.quote) ?? "\"$address\""
-        let rest = ShellWord.quote(all: [
-            probe.path, probe.acceptsNotFound ? "5.." : "5..|404", "\(Int(report.survey.requestTimeout.seconds))",
+        var rest = ShellWord.quote(all: [
+            probe.path, probe.acceptsNotFound ? "5.." : "5..|404", "\(Int(report.survey.requestTimeout.seconds.rounded(.up)))",
         ])
+        // Other headers may be passwords, and the file may end up among the artifacts of a job.
+        let secrets = probe.headers.filter { $0 != .forwardedHTTPS }.map {
+            ($0.name, "HEADER_" + $0.name.uppercased().replacing("-", with: "_"))
+        }
+        if probe.headers.contains(.forwardedHTTPS) { rest += " 'X-Forwarded-Proto: https'" }
+        rest += secrets.map { " \"\($0): $\($1)\"" }.joined()
+        let demands = secrets.map { "[ -n \"$\($1)\" ] || { echo 'set \($1) to the value of the header \($0)'; exit 1; }\n" }
+            .joined()
         let command = """
-            \(ShellScript(PackageResources.ask_sh).text)
+            \(demands)\(ShellScript(PackageResources.ask_sh).text)
             address=$(docker-machine ip \(entrance.first { $0 != trial.node } ?? entrance[0])) port=\(port) failures=$(mktemp)
             # The requests end with the file, with the machines, or after 15 minutes.
             while [ -e "$failures" ] && [ -d "$MACHINE_STORAGE_PATH/machines/\(report.layout.leader)" ] && [ $SECONDS -lt 900 ]; do

@@ -20,7 +20,8 @@ struct HTMLReport {
     }
 
     var text: String {
-        let state = report.exitStatus == 0 ? report.unprobed.isEmpty ? "survived" : "unknown" : "failed"
+        let state = report.exitStatus == 0 ? report.qualification == nil ? "survived" : "unknown" : "failed"
+        let headings: [Markup] = report.columns.map { "<span>\($0)</span>" }
         let page: Markup = """
             <!DOCTYPE html>
             <!-- \(ReportFiles.signature) -->
@@ -29,11 +30,13 @@ struct HTMLReport {
             <title>Does \(report.stack.name) survive?</title><style>\(Markup(stringLiteral: style))</style></head>
             <body class="report"><header><h1>Does \(report.stack.name) survive?</h1><p id="notice">\(report.setting)</p></header>
             <main><p class="conclusion \(state)">\(report.conclusion)</p>
-            \(list(report.objections + report.notes))
+            <div class="reservations">\(list(report.objections + report.reservations))</div>
+            \(list(report.origin + report.notes))
+            <h2>Checked</h2>\(list(report.coverage))
             \(advice)
             <h2>Trials</h2>
             <p class="legend">\(legend)</p>
-            <div class="columns"><span></span><span></span><span>failed requests</span><span>outage</span><span>back after</span></div>
+            <div class="columns"><span></span><span></span>\(headings)</div>
             \(report.results.map(trial))
             \(list(report.plan.twins.map { "Left out: \($0.trial.title), which cannot differ from \"\($0.same.title)\"" }))
             </main></body></html>
@@ -67,7 +70,7 @@ struct HTMLReport {
                 """
         }
         let file: Markup = overrideFile.map { #"<p class="legend">The changes are in \#(link(to: $0))</p>"# } ?? ""
-        return "<h2>Advice</h2>\(file)\(cards)"
+        return "<h2>Advice</h2><p>\(report.adviceSummary ?? "")</p>\(file)\(cards)"
     }
 
     private func comparison(_ proof: Proof) -> Markup {
@@ -83,16 +86,24 @@ struct HTMLReport {
         let figures: [Markup] = report.figures(of: result).map { "<span>\($0)</span>" }
         let events: [Markup] = result.timeline.events.map { "<li><time>\($0.time) s</time>\($0.text)</li>" }
         let chart: Markup = result.error == nil ? TimelineChart(result: result, probes: report.survey.probes).markup : ""
+        var comments = report.comments(on: result)
+        if verdict == .survived, result.tally.failed > 0 {
+            let limit = report.maxOutage.map { "the outage is within \($0.brief)" } ?? "no --max-outage is set"
+            comments.append(
+                "Requests have failed, but all is back, and "
+                    + (result.trial.kind == .blackout ? "no stack answers while all machines are off" : limit))
+        }
         return """
             <section class="trial \(verdict.rawValue)">
             <div class="columns"><b>\(verdict.rawValue)</b><h3>\(result.trial.title)</h3>\(figures)</div>
-            \(list(report.comments(on: result)))\(chart)
+            \(list(comments))\(chart)
             <details><summary>Events</summary><ol>\(events)</ol></details>\(repetition(of: result.trial))</section>
             """
     }
 
     private func repetition(of trial: Trial) -> Markup {
-        labFiles[trial].map { #"<p class="legend">Repeat it: <code>lab run \#(link(to: $0))</code></p>"# } ?? ""
+        labFiles[trial].map { #"<p class="legend">Repeat it: <code>lab run \#(link(to: $0))</code></p>"# }
+            ?? #"<p class="legend">Repeat it with <code>--only \#(trial.id)</code></p>"#
     }
 
     private func link(to file: String) -> Markup { #"<a href="./\#(file)">\#(file)</a>"# }

@@ -3,7 +3,7 @@ import LabCore
 import LabFile
 
 extension SurvivalReport {
-    /// The report as JUnit XML, with a case for each trial. One without a probe is skipped, never passed.
+    /// The report as JUnit XML, with a case for each trial. One that shows too little is skipped, never passed.
     package var junit: String {
         var cases = plan.trials.enumerated().map { index, trial in
             guard let result = results.first(where: { $0.trial == trial }) else {
@@ -13,10 +13,11 @@ extension SurvivalReport {
                 switch verdict(of: result) {
                 case .survived: .passed
                 case .failed: .failed(failures(of: result).map { Mismatch(expected: "the stack to survive", actual: $0) })
-                case .unknown: .skipped("no probe asks the services concerned")
+                case .unknown: .skipped(doubts(about: result).joined(separator: "; "))
+                case .accepted: .skipped(comments(on: result).joined(separator: "; "))
                 case .error: .error(result.error ?? "")
                 }
-            let figures = zip(["failed requests", "outage", "back after"], figures(of: result)).map { "\($0): \($1)" }
+            let figures = zip(columns, figures(of: result)).map { "\($0): \($1)" }
             let advice = advice.filter { $0.proofs.contains { $0.symptom.before.trial == trial } }.map {
                 "\($0.location): \($0.headline)"
             }
@@ -25,7 +26,7 @@ extension SurvivalReport {
                 output: (figures + comments(on: result) + advice).joined(separator: "\n"))
         }
         if !objections.isEmpty {
-            let mismatches = objections.map { Mismatch(expected: "answers to the probes", actual: $0) }
+            let mismatches = objections.map { Mismatch(expected: "a sound stack before any trial", actual: $0) }
             cases.append(StepResult(number: cases.count + 1, name: "probes", verdict: .failed(mismatches)))
         }
         return JUnit.document(
@@ -44,21 +45,35 @@ extension SurvivalReport {
             return [
                 "file": advice.place?.file.path(from: .currentDirectory()) ?? NSNull(), "line": advice.place?.line ?? NSNull(),
                 "service": advice.remedy.service, "key": advice.remedy.key, "flaw": advice.headline,
-                "change": advice.remedy.change, "proofs": proofs,
+                "change": advice.remedy.change, "byHand": advice.remedy.precautions, "proofs": proofs,
             ]
         }
+        let probes: [[String: Any]] = survey.probes.map {
+            ["service": $0.service, "url": $0.url, "status": $0.status ?? NSNull(), "needs": $0.needs.sorted()]
+        }
+        let dangers: [[String: Any]] = dangers.map {
+            [
+                "service": $0.service, "line": stack.place(of: $0.key, in: $0.service)?.line ?? NSNull(), "text": $0.text,
+                "fatal": $0.isFatal,
+            ]
+        }
+        let scope: [String: Any] = [
+            "command": options.commandLine, "files": files.map { $0.path(from: .currentDirectory()) }, "images": survey.images,
+            "inside": survey.insidePorts, "databases": survey.stores.map(\.service), "notTried": plan.unchosen.map(\.id),
+            "dangers": dangers, "trialsWithAdvice": resultsWithAdvice.map(object), "droppedAdvice": droppedAdvice,
+        ]
         let report: [String: Any] = [
             "stack": stack.name, "orchestrator": topology.orchestrator.rawValue, "engine": survey.engineVersion,
             "light": topology.isLight, "faithful": topology.isFaithful || topology.orchestrator == .engine,
             "emulated": survey.isEmulated, "started": started.formatted(.iso8601), "seconds": Self.rounded(duration),
             "exitStatus": Int(exitStatus),
-            "probes": survey.probes.map { ["service": $0.service, "url": $0.url] }, "unprobed": unprobed, "homes": layout.homes,
+            "probes": probes, "unprobed": unprobed, "homes": layout.homes,
             "trials": results.map(object), "leftOut": plan.twins.map { ["id": $0.trial.id, "sameAs": $0.same.id] },
             "advice": advice,
-            "notes": notes + objections,
+            "notes": notes + reservations + objections,
         ]
         let data = try JSONSerialization.data(
-            withJSONObject: report, options: [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes])
+            withJSONObject: report.merging(scope) { $1 }, options: [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes])
         return String(decoding: data, as: UTF8.self)
     }
 
@@ -76,7 +91,9 @@ extension SurvivalReport {
         return object.merging([
             "requests": result.tally.sent, "failedRequests": result.tally.failed,
             "outage": result.tally.sent == 0 ? NSNull() : value(result.outage),
-            "backAfter": value(result.back),
+            "backAfter": value(result.back), "load": Self.rounded(.seconds(result.load)), "doubts": doubts(about: result),
+            "writes": result.writes.mapValues { ["acknowledged": $0.acknowledged, "lost": $0.lost] },
+            "accepted": acceptances(in: result).map(\.text),
             "damages": result.damages.map { ["kind": $0.kind.rawValue, "service": $0.service, "text": $0.text] },
             "events": result.timeline.events.map { ["time": Self.rounded(.seconds($0.time)), "text": $0.text] as [String: Any] },
         ]) { $1 }

@@ -31,10 +31,13 @@ package struct ReportFiles {
         var lines: [String] = []
         let changes = report.advice.filter { !$0.remedy.override.removesKeys }
         if !changes.isEmpty {
-            try save(try overrideText(changes, for: report.stack), as: override)
+            try save(try overrideText(changes, of: report), as: override)
             let files = (report.files + [folder.appending(path: override)]).map { "-c " + $0.path(from: .currentDirectory()) }
             lines.append(
                 "Wrote \(shown(override)), for: docker stack deploy \(files.joined(separator: " ")) \(report.stack.name)")
+            if changes.contains(where: { !$0.remedy.precautions.isEmpty }) {
+                lines.append("First do what its comments \"BY HAND\" say")
+            }
             if let version = Self.outdatedVersion(of: report.stack) {
                 lines.append(
                     "First change \"version: \(version)\" to \"\(Self.version)\" in your files, because that version lacks some of these keys"
@@ -75,8 +78,9 @@ package struct ReportFiles {
         stack.version.flatMap { $0.wholeMatch(of: #/[12](\.\d+)?|3\.[0-6]/#) == nil ? nil : $0 }
     }
 
-    private func overrideText(_ changes: [Advice], for stack: Stack) throws -> String {
-        var comments = [Self.signature]
+    private func overrideText(_ changes: [Advice], of report: SurvivalReport) throws -> String {
+        let stack = report.stack
+        var comments = [Self.signature, report.adviceSummary ?? ""]
         for change in changes {
             let details: [String] = change.instructions + change.proofs.map(\.comparison)
             comments += ["", "\(change.location): \(change.headline)"] + details.map { "  \($0)" }

@@ -6,9 +6,11 @@ import LabFile
 package struct SurvivalReport: Sendable {
     enum Verdict: String, Sendable {
         case survived, failed
-        /// Nothing has failed, but no probe has asked the services concerned.
+        /// Nothing has failed, but the trial shows too little of the services concerned.
         case unknown
-        /// The trial could not be done.
+        /// The trial has only failed in ways that the stack's authors accept.
+        case accepted
+        /// The trial could not be done, or the computer was too busy.
         case error
     }
 
@@ -18,14 +20,21 @@ package struct SurvivalReport: Sendable {
     let survey: Survey
     let plan: TrialPlan
     let topology: Topology
-    let maxOutage: Duration?
+    let options: SurvivalOptions
     let started: Date
     var duration = Duration.zero
     var results: [TrialResult] = []
     var proofs: [Proof] = []
+    /// The trials with all advice at once; empty without advice, and after an interruption.
+    var resultsWithAdvice: [TrialResult] = []
+    /// Sentences about the advice that has made a trial worse.
+    var droppedAdvice: [String] = []
+    /// The number of trials with changes for which the computer was too busy.
+    var busyExperiments = 0
     var isInterrupted = false
 
     var advice: [Advice] { Advice.all(from: proofs, for: stack) }
+    var maxOutage: Duration? { options.maxOutage }
 
     /// 0 if the stack has survived as far as can be seen, 1 if not, 2 if a trial could not be done, 130 after an interruption.
     package var exitStatus: Int32 {
@@ -37,161 +46,72 @@ package struct SurvivalReport: Sendable {
     func verdict(of result: TrialResult) -> Verdict {
         guard result.error == nil else { return .error }
         guard failures(of: result).isEmpty else { return .failed }
-        let concerned = result.trial.service.map { [$0] } ?? result.trial.node.map(layout.services) ?? []
-        return (concerned.isEmpty ? survey.services.map(\.name) : concerned).contains(where: survey.isProbed)
-            ? .survived : .unknown
+        guard acceptances(in: result).isEmpty else { return .accepted }
+        return doubts(about: result).isEmpty ? .survived : .unknown
     }
 
     /// Returns the reasons why the stack has not survived a trial.
     func failures(of result: TrialResult) -> [String] {
         result.damages.filter(\.isFatal).map(\.text)
-            + (exceedsLimit(result) ? ["the outage is longer than \(maxOutage?.brief ?? "")"] : [])
+            + (exceedsLimit(result) && outageAcceptance(result) == nil ? [longOutage] : [])
     }
 
     /// No stack answers while all machines are off, so the limit does not apply to that trial.
     func exceedsLimit(_ result: TrialResult) -> Bool {
-        guard let maxOutage, result.trial.kind != .blackout else { return false }
+        guard let maxOutage, result.trial.kind != .blackout, !result.isBusy else { return false }
         if case .after(let outage) = result.outage { return outage > maxOutage }
         return true
+    }
+
+    /// Returns the findings of a trial that the stack's authors accept.
+    func acceptances(in result: TrialResult) -> [(text: String, acceptance: Acceptance)] {
+        let damages = result.accepted.compactMap { damage in
+            options.accepted.first { $0.covers(damage.kind.rawValue, of: damage.service, in: result.trial) }.map {
+                (damage.text, $0)
+            }
+        }
+        return damages + [outageAcceptance(result)].compactMap { $0.map { (longOutage, $0) } }
+    }
+
+    /// Returns the reasons why a trial without a failure does not show that the stack survives it.
+    func doubts(about result: TrialResult) -> [String] {
+        let all = survey.services.map(\.name)
+        let concerned = result.trial.service.map { [$0] } ?? result.trial.node.map(layout.services)?.filter(all.contains) ?? all
+        guard !concerned.isEmpty else {
+            return result.doubts + (all.contains(where: survey.isAsked) ? [] : ["no service is probed"])
+        }
+        return result.doubts
+            + concerned.compactMap { service in
+                if !survey.isAsked(service) { return "\(service) is not probed" }
+                if survey.unwritable[service] != nil, options.commands.write == nil {
+                    return "\(service) has acknowledged no write"
+                }
+                guard maxOutage != nil, result.trial.service != nil, !survey.isProbed(service) else { return nil }
+                return "no probe needs \(service), so --max-outage does not measure it"
+            }
     }
 
     /// Reasons for a failure that belong to no trial.
     var objections: [String] {
         survey.blindSpots.filter(\.isOutage).map { "\($0.service) is out of order before any trial: \($0.reason)" }
             + (maxOutage != nil && survey.probes.isEmpty ? ["--max-outage cannot hold, because no service can be probed"] : [])
+            + dangers.filter(\.isFatal).map { "Danger: \($0.line(in: stack))" }
     }
 
-    /// The services without a probe.
+    /// The dangers of the file that its authors do not accept.
+    var dangers: [Danger] { Danger.all(in: stack).filter { acceptance(of: $0) == nil } }
+
+    func acceptance(of danger: Danger) -> Acceptance? {
+        options.accepted.first { $0.covers(Acceptance.danger, of: danger.service, in: nil) }
+    }
+
+    /// The services for which no probe fails.
     var unprobed: [String] { survey.services.map(\.name).filter { !survey.isProbed($0) } }
 
-    // MARK: Words
+    private var longOutage: String { "the outage is longer than \(maxOutage?.brief ?? "")" }
 
-    /// The orchestrator and the machines, which decide on all seconds.
-    var setting: String {
-        let kind = topology.isLight ? "light" : survey.isEmulated ? "emulated" : "virtual"
-        let orchestrator = topology.orchestrator == .engine ? "Docker's Swarm mode" : "swarmd"
-        return "\(orchestrator), engine \(survey.engineVersion), \(layout.nodes.count.counted("\(kind) machine"))"
-    }
-
-    /// The limits of this report.
-    var notes: [String] {
-        var notes = survey.blindSpots.map { spot in
-            survey.isProbed(spot.service) ? "\(spot.service): \(spot.reason)" : "\(spot.service) is not probed: \(spot.reason)"
-        }
-        notes += survey.notes
-        for node in layout.nodes where !node.labels.isEmpty {
-            let labels = node.labels.map { "\($0)=\($1)" }.sorted().joined(separator: ", ")
-            notes.append("\(node.name) got \(labels), for the constraints of the stack")
-        }
-        if maxOutage == nil, results.contains(where: { $0.tally.outage > .zero }) {
-            notes.append("An outage that ends is no failure, unless you set --max-outage")
-        }
-        if topology.orchestrator == .swarmd {
-            notes.append(
-                topology.isFaithful
-                    ? "These results are those of a faithful swarmd, with Docker's timeouts. Virtual machines run Docker's Swarm mode itself"
-                    : "These results are swarmd's, which forgives more than Docker and replaces a lost node sooner. Leave --no-faithful out"
-            )
-        }
-        if survey.isEmulated { notes.append("The machines are emulated, so programs start about ten times slower than at home") }
-        return notes
-    }
-
-    var conclusion: String {
-        let counts = Dictionary(grouping: results, by: verdict).mapValues(\.count)
-        let total =
-            isInterrupted && results.count < plan.trials.count
-            ? "\(results.count) of \(plan.trials.count) trials" : results.count.counted("trial")
-        let parts = [
-            (Verdict.survived, "survived"), (.failed, "failed"), (.unknown, "without a probe"), (.error, "could not be done"),
-        ]
-        let details = parts.compactMap { verdict, words in counts[verdict].map { "\($0) \(words)" } }.joined(separator: ", ")
-        let state =
-            switch exitStatus {
-            case 130: "was interrupted"
-            case 1: "does not survive"
-            case 2: "was not tried completely"
-            default: unprobed.isEmpty ? "survives" : "comes back, but \(unprobed.count.counted("service")) cannot be probed"
-            }
-        return "Stack \"\(stack.name)\" \(state): \(total)\(details.isEmpty ? "" : ", " + details) (\(duration.brief))"
-    }
-
-    /// Returns the failed requests, the outage, and the time until all is back.
-    func figures(of result: TrialResult) -> [String] {
-        guard result.error == nil else { return ["", "", ""] }
-        let back =
-            switch result.back {
-            case .after(let time): "\(max(1, Int(time.seconds.rounded()))) s"
-            case .withNode: "with the node"
-            case .never: "never"
-            }
-        guard result.tally.sent > 0 else { return ["-", "-", back] }
-        return ["\(result.tally.failed) of \(result.tally.sent)", result.outageText, back]
-    }
-
-    /// Returns the sentences beside the figures of a trial.
-    func comments(on result: TrialResult) -> [String] {
-        if let error = result.error { return ["could not be done: \(error)"] }
-        let blind = result.trial.service.flatMap { survey.isProbed($0) ? nil : "\($0) is not probed" }
-        return failures(of: result) + result.damages.filter { !$0.isFatal }.map(\.text) + result.remarks
-            + [blind].compactMap(\.self)
-    }
-}
-
-extension TrialResult {
-    var outageText: String {
-        switch outage {
-        case .after(let time): time == .zero ? "0 s" : String(format: "%.1f s", time.seconds)
-        case .withNode: "while it is away"
-        case .never: "until you act"
-        }
-    }
-}
-
-extension Proof {
-    /// The trial's result before and after the change, such as `update of web: 3.6 s → 0 s`.
-    var comparison: String {
-        func state(_ result: TrialResult) -> String {
-            let requests = "\(result.tally.failed.counted("failed request")), outage \(result.outageText)"
-            switch symptom.damages(in: result).map(\.kind) {
-            case let kinds where kinds.contains(.down): return "never back"
-            case let kinds where kinds.contains(.lostData): return "data lost"
-            case let kinds where kinds.contains(.paused): return "the update stays open"
-            case let kinds where kinds.contains(.waiting): return "back only with the node"
-            default: break
-            }
-            let back =
-                if case .after(let time) = result.back { "back after \(max(1, Int(time.seconds.rounded()))) s" } else {
-                    "back with the node"
-                }
-            if symptom.kinds.contains(.lostData) { return "data kept, \(back)" }
-            guard symptom.countsRequests, symptom.before.tally.failed > 0 else { return back }
-            return symptom.damages(in: symptom.before).isEmpty ? requests : "\(back), outage \(result.outageText)"
-        }
-        let company = remedies.count > 1 ? " (\(remedies.count) changes together)" : ""
-        return "\(symptom.trial.title)\(company): \(state(symptom.before)) → \(state(after))"
-    }
-}
-
-extension Advice {
-    /// The file and the line, such as `compose.yaml:4`.
-    var location: String { place.map { "\($0.file.path(from: .currentDirectory())):\($0.line)" } ?? remedy.service }
-    var headline: String { "\(remedy.service) \(remedy.flaw)" }
-
-    /// The change, then what the user has to do besides using the override file.
-    var instructions: [String] {
-        [remedy.change + (remedy.override.removesKeys ? " (edit your file: an override cannot replace this setting)" : "")]
-            + (remedy.nodeLabel.map { ["first label the node that has the data: docker node update --label-add \($0)=yes NODE"] }
-                ?? [])
-    }
-}
-
-extension URL {
-    /// Returns the path that leads here from a folder.
-    func path(from folder: URL) -> String {
-        let (own, other) = (absoluteURL.standardizedFileURL.pathComponents, folder.absoluteURL.standardizedFileURL.pathComponents)
-        let shared = zip(own, other).prefix { $0 == $1 }.count
-        guard shared > 1 else { return absoluteURL.standardizedFileURL.path }
-        return (Array(repeating: "..", count: other.count - shared) + own.dropFirst(shared)).joined(separator: "/")
+    private func outageAcceptance(_ result: TrialResult) -> Acceptance? {
+        guard exceedsLimit(result) else { return nil }
+        return options.accepted.first { $0.covers(Acceptance.outage, of: result.trial.service, in: result.trial) }
     }
 }

@@ -1,15 +1,12 @@
+import LabCore
 import MachineModel
 
 extension SurvivalReport {
     /// The report for a terminal. Names and messages of services contain no control characters.
     package var text: String {
-        var lines = ["\(stack.name) on \(setting)", ""]
-        let marks: [Verdict: String] = [.survived: "ok", .unknown: "?", .failed: "FAIL", .error: "ERROR"]
-        let rows = results.map {
-            [marks[verdict(of: $0), default: ""], $0.trial.title.printableLine]
-                + figures(of: $0)
-        }
-        let table = [["", "", "failed requests", "outage", "back after"]] + rows
+        var lines = ["\(stack.name) on \(setting)"] + origin + [""]
+        let table =
+            [["", ""] + columns] + results.map { [verdict(of: $0).mark, $0.trial.title.printableLine] + figures(of: $0) }
         let widths = table[0].indices.map { column in table.map { $0[column].count }.max() ?? 0 }
         for (row, comments) in zip(table, [[]] + results.map(comments)) where !results.isEmpty {
             let cells = row.enumerated().map { column, cell in
@@ -21,12 +18,30 @@ extension SurvivalReport {
         if !plan.twins.isEmpty {
             lines.append("Left out, because they cannot differ: " + plan.twins.map(\.trial.id).joined(separator: ", "))
         }
+        lines += ["", "Checked:"] + coverage.map { "    \($0)" }
         for advice in advice {
             lines += ["", "\(advice.location)  \(advice.headline)"]
             lines += advice.instructions.enumerated().map { ($0 == 0 ? "    change  " : "            ") + $1 }
             lines += advice.proofs.map { "    tried   \($0.comparison)" }
         }
-        lines += [""] + notes + objections + [conclusion]
+        if let adviceSummary { lines += ["", adviceSummary] }
+        lines += [""] + notes + reservations + objections + [conclusion]
         return lines.map(\.printableLine).joined(separator: "\n")
+    }
+
+    /// The report for the summary of a job in CI.
+    package var markdown: String {
+        func row(_ cells: [String]) -> String {
+            "| " + cells.map { GitHubReport.cell($0.printableLine) }.joined(separator: " | ") + " |"
+        }
+        func list(_ items: [String]) -> [String] { items.map { "* " + GitHubReport.cell($0.printableLine) } + [""] }
+        var lines = ["### " + GitHubReport.cell(conclusion), ""] + list(objections + reservations)
+        lines += [row(["", "trial"] + columns + [""]), "|---|---|" + columns.map { _ in "--:|" }.joined() + "---|"]
+        lines += results.map {
+            row([verdict(of: $0).mark, $0.trial.title] + figures(of: $0) + [comments(on: $0).joined(separator: "; ")])
+        }
+        let changes = advice.map { "\($0.location): \($0.headline). Change \($0.instructions.joined(separator: "; "))" }
+        lines += [""] + list(changes + [adviceSummary].compactMap(\.self) + [setting] + origin + coverage + notes)
+        return lines.joined(separator: "\n")
     }
 }

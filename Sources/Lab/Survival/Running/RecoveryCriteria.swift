@@ -15,16 +15,18 @@ struct RecoveryCriteria {
     /// The time that the services took to start.
     let startTime: Duration
 
-    /// - Parameter failing: the services whose probes have failed within the stable period.
-    func progress(of recovery: Recovery, failing: Set<String>, at now: Double) -> Progress {
-        if let complete = recovery.completeSince, failing.isEmpty {
+    /// - Parameters:
+    ///   - failing: the services whose probes have failed within the stable period.
+    ///   - silent: the services with a task that has not answered inside the network yet.
+    func progress(of recovery: Recovery, failing: Set<String>, silent: Set<String> = [], at now: Double) -> Progress {
+        if let complete = recovery.completeSince, failing.isEmpty, silent.isEmpty {
             return now - complete >= stablePeriod ? .ended(StackState(since: complete)) : .stabilizing
         }
         guard now > recovery.lastProgress + idleTimeout(for: recovery) else { return .recovering }
         var state = StackState(requestsFail: !failing.isEmpty, since: recovery.lastProgress)
         for service in services {
             // A service that lacks tasks explains why others do not respond.
-            let isUnresponsive = recovery.lacking.isEmpty && failing.contains(service.name)
+            let isUnresponsive = recovery.lacking.isEmpty && (silent.isEmpty ? failing : silent).contains(service.name)
             state.missing[service.name] =
                 isUnresponsive ? "runs, but does not answer" : recovery.lacking[service.fullName].map { "has \($0)" }
         }

@@ -10,68 +10,112 @@ final class SwarmPool: Sendable {
         var expected = 0
         /// The time of all finished trials.
         var time = Duration.zero
+        var atWork: [String] = []
+        /// The number of swarms that take trials.
+        var swarms = 0
+        var busyExperiments = 0
     }
 
     private let idle: AsyncStream<TestSwarm>
     private let release: AsyncStream<TestSwarm>.Continuation
     let size: Int
     private let survey: Survey
-    private let timeout: Duration
+    private let options: SurvivalOptions
     private let events: LabEvents
     private let progress = Mutex(Progress())
 
-    init(_ swarms: [TestSwarm], survey: Survey, timeout: Duration, events: @escaping LabEvents) {
+    init(_ swarms: [TestSwarm], survey: Survey, options: SurvivalOptions, events: @escaping LabEvents) {
         (idle, release) = AsyncStream.makeStream()
-        (size, self.survey, self.timeout, self.events) = (swarms.count, survey, timeout, events)
+        (size, self.survey, self.options, self.events) = (swarms.count, survey, options, events)
+        progress.withLock { $0.swarms = swarms.count }
         for swarm in swarms { release.yield(swarm) }
     }
 
-    /// Adds trials to the count, or with a negative number takes back some that are not needed.
-    func expect(_ count: Int) { if count != 0 { report { $0.expected += count } } }
+    /// The number of trials with changes for which the computer was too busy.
+    var busyExperiments: Int { progress.withLock { $0.busyExperiments } }
 
-    /// Does a trial. If that fails, it tries once more on new machines, and then returns a result with the error.
+    /// Adds trials to the count, or with a negative number takes back some that are not needed.
+    func expect(_ count: Int) { progress.withLock { $0.expected += count } }
+
+    /// Does a trial. If that fails, it tries once more, and then returns a result with the error.
     ///
     /// - Throws: only `CancellationError`.
     func run(_ trial: Trial, with changes: StackOverride = .init()) async throws -> TrialResult {
+        var mayRepeat = true
         for await swarm in idle {
-            defer { release.yield(swarm) }
-            let start = SuspendingClock.now
-            let result = try await attempt(trial, with: changes, on: swarm, repeats: true)
-            report { ($0.done, $0.time) = ($0.done + 1, $0.time + (.now - start)) }
-            return result
+            let (start, name) = (SuspendingClock.now, trial.id + (changes == StackOverride() ? "" : " with changes"))
+            let swarms = progress.withLock { $0.swarms }
+            var isRetired = false
+            defer { if !isRetired { release.yield(swarm) } }
+            report { $0.atWork.append(name) }
+            var (result, isFinal) = try await attempt(trial, with: changes, on: swarm)
+            if result.isBusy { isRetired = await retire(swarm, among: swarms) }
+            // A trial that has had too many neighbours does not use up its repetition.
+            let hasMoreRoom = result.isBusy && progress.withLock { $0.swarms < swarms }
+            if result.error != nil, !hasMoreRoom {
+                isFinal = isFinal || !exchange(&mayRepeat, with: false)
+                if result.isBusy, !isFinal { isFinal = try await !HostLoad.waitForRoom(within: .seconds(30)) }
+            }
+            let isDone = result.error == nil || isFinal && !hasMoreRoom
+            report { progress in
+                if isDone { (progress.done, progress.time) = (progress.done + 1, progress.time + (.now - start)) }
+                if isDone, result.isBusy, changes != StackOverride() { progress.busyExperiments += 1 }
+                if let index = progress.atWork.firstIndex(of: name) { progress.atWork.remove(at: index) }
+            }
+            result.accept(options.accepted)
+            if isDone { return result }
+            events(.note("\(trial.id) is repeated: \(result.error ?? "")"))
         }
         throw CancellationError()
     }
 
-    private func attempt(_ trial: Trial, with changes: StackOverride, on swarm: TestSwarm, repeats: Bool) async throws
-        -> TrialResult
-    {
-        do {
-            let status = try await swarm.deploy(for: trial, with: changes)
-            if let failed = status.services.first(where: { !$0.isComplete }) {
-                throw LabError("\(failed.name) does not start: \(failed.reason ?? "")")
+    /// - Returns: also true if new machines would not change the result.
+    private func attempt(_ trial: Trial, with changes: StackOverride, on swarm: TestSwarm) async throws -> (TrialResult, Bool) {
+        var isFinal = false
+        var (result, load) = try await HostLoad.during {
+            do {
+                let deployment = try await swarm.deploy(for: trial, with: changes)
+                if let failed = deployment.status.services.first(where: { !$0.isComplete }) {
+                    let release = deployment.former == nil ? "" : " of the former release"
+                    throw LabError("\(failed.name)\(release) does not start: \(failed.reason ?? "")")
+                }
+                return try await TrialRunner(trial, of: deployment, on: swarm.lab.quiet, survey: survey, options: options).run()
+            } catch {
+                try Task.checkCancellation()
+                await swarm.discard()
+                isFinal = error is TrialRunner.StillBusy
+                return TrialResult(trial: trial, error: "\(error)")
             }
-            return try await TrialRunner(trial, on: swarm.lab.quiet, survey: survey, timeout: timeout).run()
-        } catch {
-            try Task.checkCancellation()
-            await swarm.discard()
-            guard repeats, !(error is TrialRunner.StillBusy) else { return TrialResult(trial: trial, error: "\(error)") }
-            return try await attempt(trial, with: changes, on: swarm, repeats: false)
         }
+        // A trial that was done has the load of its own part.
+        if result.error != nil, result.load == 0 { result.record(load: load) }
+        return (result, isFinal)
+    }
+
+    /// Removes a swarm from a busy computer, unless it is the last one, or another one has gone since its trial began.
+    private func retire(_ swarm: TestSwarm, among swarms: Int) async -> Bool {
+        let isRetired = progress.withLock { progress in
+            guard options.swarms == nil, swarms > 1, progress.swarms == swarms else { return false }
+            progress.swarms -= 1
+            return true
+        }
+        guard isRetired else { return false }
+        events(.note("The computer is too busy, so the trials go on with \((swarms - 1).counted("swarm"))"))
+        try? await swarm.removeMachines()
+        return true
     }
 
     private func report(after change: (inout Progress) -> Void) {
         progress.withLock { progress in
             change(&progress)
-            let rest = progress.expected - progress.done
-            guard rest > 0 else { return }
+            progress.expected = max(progress.expected, progress.done + progress.atWork.count)
+            guard !progress.atWork.isEmpty else { return }
             // The first estimate is a usual figure.
-            let each = progress.done > 0 ? progress.time / progress.done : .seconds(survey.isEmulated ? 120 : 30)
-            let seconds = Int((each.seconds * max(1, Double(rest) / Double(size)) / 10).rounded(.up)) * 10
-            events(
-                .machine(
-                    "trials", "\(progress.done) of \(progress.expected) done, about \(Duration.seconds(seconds).brief) left"
-                ))
+            let each = progress.done > 0 ? progress.time / progress.done : .seconds(survey.isEmulated ? 180 : 45)
+            let rounds = max(1, Double(progress.expected - progress.done) / Double(progress.swarms))
+            let left = Duration.seconds(Int((each.seconds * rounds / 10).rounded(.up)) * 10)
+            let text = "\(progress.done) of \(progress.expected) done, about \(left.brief) left"
+            events(.machine("trials", "\(text); at work: \(progress.atWork.joined(separator: ", "))"))
         }
     }
 }

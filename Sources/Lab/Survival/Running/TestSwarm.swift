@@ -6,6 +6,15 @@ import LabFile
 import MachineHost
 import Processes
 
+/// A stack as it runs in a trial.
+struct Deployment: Sendable {
+    let status: StackStatus
+    /// The stack with the changes of the trial, and with the constraints of its layout.
+    let stack: Stack
+    /// The former release, in the same form. It is the one that runs, if the trial changes the release.
+    let former: Stack?
+}
+
 /// A swarm that runs one trial after the other, each on a new deployment of the stack.
 actor TestSwarm {
     private enum Condition {
@@ -20,17 +29,20 @@ actor TestSwarm {
 
     nonisolated let lab: Workspace
     private let stack: Stack
+    private let former: Stack?
     private let layout: Layout
     private let options: LabUp.Options
     private let timeout: Duration
     /// The stack with the images of this swarm's registry.
     private var prepared: Stack?
+    private var preparedFormer: Stack?
     private var condition = Condition.missing
 
     private static let checkpoint = "empty"
 
     /// - Parameter timeout: for the services to start.
-    init(_ lab: Workspace, stack: Stack, layout: Layout, options: LabUp.Options, timeout: Duration) {
+    init(_ lab: Workspace, stack: Stack, former: Stack?, layout: Layout, options: LabUp.Options, timeout: Duration) {
+        self.former = former
         (self.lab, self.stack, self.layout, self.options, self.timeout) = (lab, stack, layout, options, timeout)
     }
 
@@ -54,9 +66,16 @@ actor TestSwarm {
                 try await StackDeployment(lab, stack: stack, timeout: timeout).prepare(on: layout.leader)
             }
         prepared = stack
-        // The services report missing images.
-        try await onAllNodes(
-            "for image in \(ShellWord.quote(all: stack.images)); do docker pull --quiet -- \"$image\" || :; done")
+        if let former, preparedFormer == nil {
+            preparedFormer = try await StackDeployment(lab, stack: former, timeout: timeout).prepare(on: layout.leader)
+        }
+        let images = Set(stack.images + (preparedFormer?.images ?? [])).sorted()
+        for (index, image) in images.enumerated() {
+            lab.events(.machine("images", "pulling \(image.prefix { $0 != "@" }) (\(index + 1) of \(images.count))"))
+            // The services report missing images.
+            try await onAllNodes("docker pull --quiet -- \(ShellWord.quote(image)) || :")
+        }
+        lab.events(.machineDone("images", "pulled \(images.count.counted("image"))"))
         if !lab.topology.isLight { try await LabCheckpoints(lab.quiet).create(Self.checkpoint, whenIdle: true) }
         condition = .new
         return stack
@@ -67,25 +86,30 @@ actor TestSwarm {
     /// - Parameters:
     ///   - trial: the one that follows; nil for the first deployment, which reports its progress and has to prove that it runs steadily.
     ///   - changes: settings on top of the stack's own.
-    func deploy(for trial: Trial?, with changes: StackOverride = .init()) async throws -> StackStatus {
+    func deploy(for trial: Trial?, with changes: StackOverride = .init()) async throws -> Deployment {
         let lab = trial == nil ? lab : lab.quiet
         var stack = try await reset(needsLeader: trial?.node != nil && trial?.kind != .drain)
-        condition = trial == nil || trial?.service != nil || trial?.kind == .drain ? .used : .harmed
+        condition = trial?.kind == .blackout || trial?.node != nil && trial?.kind != .drain ? .harmed : .used
         stack.apply(changes)
         let services = ServiceOutline.all(in: stack)
         var layout = layout
         layout.place(services)
-        stack.apply(layout.override)
-        stack.apply(ProbeSearch.directPorts(for: services))
+        var former = trial?.changesRelease == true ? preparedFormer : nil
+        former?.apply(changes)
+        if let former { layout.place(ServiceOutline.all(in: former)) }
+        let additions = StackOverride([layout.override, ProbeSearch.directPorts(for: services)])
+        stack.apply(additions)
+        former?.apply(additions)
+        let first = former ?? stack
 
         let swarm = try await lab.fleet.swarm(of: layout.leader)
         try await label(layout, in: swarm, isOpen: false)
-        try await StackDeployment(lab, stack: stack, timeout: timeout).submit(stack, on: layout.leader, anew: true)
+        try await StackDeployment(lab, stack: first, timeout: timeout).submit(first, on: layout.leader, anew: true)
         try await waitForPlaces(in: swarm)
         try await label(layout, in: swarm, isOpen: true)
         var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
         wait.hasProbation = trial == nil
-        return try await wait.run()
+        return Deployment(status: try await wait.run(), stack: stack, former: former)
     }
 
     /// Lets the next trial begin on new machines.

@@ -19,6 +19,8 @@ struct Timeline: Sendable {
         var started: Double?
         var ended: Double?
         let isBroken: Bool
+        /// True if the task has ended by SIGKILL.
+        var wasKilled = false
     }
 
     private(set) var events: [Event] = []
@@ -73,6 +75,7 @@ struct Timeline: Sendable {
                     span.ended = time
                     report("\(subject) has ended" + (task.status.error.map { ": \($0.prefix(200))" } ?? ""))
                 }
+                span.wasKilled = task.status.container?.exitCode == 137
                 lives[task.id] = span
             }
         }

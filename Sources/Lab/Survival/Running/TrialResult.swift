@@ -1,3 +1,5 @@
+import LabCore
+
 /// Harm that a trial has done to a service.
 struct Damage: Sendable, Equatable {
     /// In the order of their weight.
@@ -6,17 +8,39 @@ struct Damage: Sendable, Equatable {
         case paused
         /// The service only comes back together with its node.
         case waiting
+        /// Two tasks have had a volume at once to which the service writes.
+        case sharedVolume
+        /// The swarm has not reached the release that was deployed.
+        case failedRelease
+        /// The user's own check has failed.
+        case failedCheck
+        case lostWrites
+        /// The writes cannot be read back.
+        case unreadable
+        /// The successor of a task does not have its volume.
         case lostData
         /// The service does not come back by itself.
         case down
+
+        /// True if the stack has not survived.
+        var isFatal: Bool { self != .paused && self != .waiting }
+        /// True if a slow computer cannot be the cause.
+        var isCertain: Bool { [.sharedVolume, .lostWrites, .lostData].contains(self) }
     }
 
     let kind: Kind
+    /// Empty if the user's commands have found it.
     let service: String
     let text: String
 
-    /// True if the stack has not survived.
-    var isFatal: Bool { kind == .down || kind == .lostData }
+    var isFatal: Bool { kind.isFatal }
+}
+
+extension [Damage] {
+    /// A number by which one damage outweighs all of lighter kinds.
+    var weight: Int {
+        Damage.Kind.allCases.enumerated().filter { _, kind in contains { $0.kind == kind } }.reduce(0) { $0 + 1 << $1.offset }
+    }
 }
 
 /// The observations of one trial.
@@ -37,11 +61,62 @@ struct TrialResult: Sendable {
     /// The time until all tasks run, and all probes get good answers.
     var back = End.after(.zero)
     var damages: [Damage] = []
+    /// The damages that the stack's authors accept.
+    var accepted: [Damage] = []
+    /// By the names of databases. The user's writes have an empty name.
+    var writes: [String: WriteCount] = [:]
+    /// The reasons why a trial without damage shows too little.
+    var doubts: [String] = []
     var remarks: [String] = []
+    /// The mean of ``HostLoad``.
+    var load = 0.0
     /// The node that took no new tasks, so that a task with data had to move.
     var pausedNode: String?
     var timeline = Timeline()
     var duration = Duration.zero
     /// The reason why the trial could not be done.
     var error: String?
+
+    var isBusy: Bool { load > HostLoad.limit }
+    var hasFailed: Bool { damages.contains(where: \.isFatal) }
+
+    /// Withdraws all that depends on time if the computer was busy.
+    mutating func record(load: Double) {
+        self.load = load
+        guard isBusy else { return }
+        let reason = "the computer was busy, with \(Int(load.rounded())) threads for each processor"
+        damages.removeAll { !$0.kind.isCertain }
+        if damages.isEmpty {
+            error = "no result, because \(reason): stop other work, or use fewer --swarms"
+        } else {
+            remarks.append("the times mean nothing, because \(reason)")
+        }
+    }
+
+    mutating func accept(_ acceptances: [Acceptance]) {
+        accepted = damages.filter { damage in
+            acceptances.contains { $0.covers(damage.kind.rawValue, of: damage.service, in: trial) }
+        }
+        damages.removeAll(where: accepted.contains)
+    }
+
+    /// Returns the worst of several runs of a trial, with the writes of all.
+    static func worst(of runs: [TrialResult]) -> TrialResult {
+        func rank(_ run: TrialResult) -> (Int, Int, Int, Duration) {
+            (run.hasFailed ? 1 : 0, run.error == nil ? 0 : 1, run.damages.weight, run.tally.outage)
+        }
+        guard runs.count > 1, var worst = runs.max(by: { rank($0) < rank($1) }) else { return runs[0] }
+        worst.writes = runs.reduce(into: [:]) { all, run in
+            all.merge(run.writes) { WriteCount(acknowledged: $0.acknowledged + $1.acknowledged, lost: $0.lost + $1.lost) }
+        }
+        for damage in runs.flatMap(\.damages)
+        where !worst.damages.contains(where: { ($0.kind, $0.service) == (damage.kind, damage.service) }) {
+            worst.damages.append(damage)
+        }
+        let done = runs.count { $0.error == nil }
+        worst.remarks.append(
+            "the worst of \(done.counted("run")), of which \(runs.count(where: \.hasFailed)) failed"
+                + (done < runs.count ? ", and \(runs.count - done) more had no result" : ""))
+        return worst
+    }
 }

@@ -1,5 +1,6 @@
 import DockerAPI
 import Foundation
+import LabCompose
 import LabCore
 import LabFile
 import MachineHost
@@ -15,34 +16,44 @@ actor TrialRunner {
     }
 
     private let trial: Trial
+    private let deployment: Deployment
     private let lab: Workspace
     private let survey: Survey
     private let traffic: Traffic
+    /// The positions in the survey of the probes that ``traffic`` sends.
+    private let probeIndices: [Int]
+    private let workload: Workload
+    private let readiness: Readiness
     /// The time limit of each wait for the swarm.
     private let timeout: Duration
     private var sample: SwarmSample
     /// The managers that can answer, the last one that did first.
     private var managers: [String]
     /// The numbers of running tasks before the trial, by the names of services in the swarm.
-    private let counts: [String: Int]
+    private var counts: [String: Int]
+    /// The nodes that are off, or cut off.
+    private var awayNodes: Set<String> = [] { didSet { directWriters() } }
+    /// The tasks of machines that were off. Managers list them as running until they learn otherwise.
+    private var endedTasks: Set<String> = []
     /// The node that takes no new tasks, and the name in the swarm of the service that has to leave it.
     private var paused: (node: String, service: String)?
     private var timeline = Timeline()
     private var damages: [Damage] = []
     private var remarks: [String] = []
 
-    init(_ trial: Trial, on lab: Workspace, survey: Survey, timeout: Duration) async throws {
+    init(_ trial: Trial, of deployment: Deployment, on lab: Workspace, survey: Survey, options: SurvivalOptions) async throws {
         self.trial = trial
+        self.deployment = deployment
         self.lab = lab
         self.survey = survey
-        self.timeout = timeout
+        timeout = options.timeout
         let nodes = try await lab.endpoints()
-        let sample = try await SwarmSample(from: lab.fleet.swarm(of: nodes[0].name))
+        let sample = try await lab.sample()
         self.sample = sample
         managers = lab.topology.managers.map(\.name)
         counts = Dictionary(uniqueKeysWithValues: survey.services.map { ($0.fullName, sample.running($0.fullName).count) })
         let ports = ProbeSearch.ports(of: sample.services)
-        let probes = survey.probes.map { probe in
+        let all = survey.probes.map { probe in
             var probe = probe
             if probe.port.isDynamic {
                 probe.port =
@@ -50,20 +61,52 @@ actor TrialRunner {
             }
             return probe
         }
-        traffic = Traffic(probes, nodes: nodes, timeout: survey.requestTimeout)
+        // The former release may lack a page.
+        let (addresses, deadline) = (nodes.map(\.address), SuspendingClock.now + survey.patience)
+        probeIndices = try await Array(all.indices).concurrentCompactMap { index in
+            guard trial.changesRelease else { return index }
+            guard ports.contains(where: { $0.number == all[index].port.number }) else { return nil }
+            return try await all[index].succeeds(addresses, timeout: survey.requestTimeout, until: deadline) ? index : nil
+        }
+        remarks = all.indices.filter { [probeIndices] in !probeIndices.contains($0) }.map {
+            "the former release does not answer \(all[$0].url)"
+        }
+        traffic = Traffic(probeIndices.map { all[$0] }, nodes: nodes, timeout: survey.requestTimeout)
+        let databases = survey.stores.filter { sample.service($0.fullName) != nil }.map {
+            DatabaseWriter($0, in: lab, survey: survey)
+        }
+        let user = try await UserWorkload(
+            options.commands, of: trial, in: lab, timeouts: (survey.requestTimeout * 3, options.timeout))
+        workload = Workload(databases: databases, user: user)
+        readiness = Readiness(survey: survey, lab: lab, databases: databases, runsFormerRelease: trial.changesRelease)
     }
 
     /// - Throws: an error if the trial could not be done. Harm to the stack is part of the result.
     func run() async throws -> TrialResult {
         let focus = trial.service.flatMap { survey.isProbed($0) ? $0 : nil }
-        return try await traffic.during(focus: focus) { @Sendable in try await self.measure() }
+        return try await traffic.during(focus: focus) { @Sendable in try await self.observe() }
     }
 
-    private func measure() async throws -> TrialResult {
-        let failure = try await prepare()
-        if failure != nil { remarks.append("the update before it has failed") }
-        try await pauseDataNode()
+    private func observe() async throws -> TrialResult {
+        try await workload.writing {
+            let failure = try await prepare()
+            if failure != nil { remarks.append("the update before it has failed") }
+            try await pauseDataNode()
+            for writer in workload.databases { writer.log.reset() }
+            var (result, load) = try await workload.user.during {
+                try await HostLoad.during { try await measure(after: failure) }
+            }
+            try await workload.judge(&result, patience: survey.patience)
+            result.record(load: load)
+            return result
+        }
+    }
+
+    /// - Parameter failure: the state after a preparation that has failed.
+    private func measure(after failure: StackState?) async throws -> TrialResult {
         let markers = try await VolumeMarkers(in: lab, sample: sample, survey: survey)
+        if failure == nil { try await workload.warmUp(within: survey.patience) }
+        let doubts = powerDoubts
         let start = traffic.now
         let earlierRequests = traffic.requests.count
         timeline.note(action: trial.title, at: start)
@@ -71,38 +114,68 @@ actor TrialRunner {
 
         var result = TrialResult(trial: trial, remarks: remarks + markers.remarks, duration: .seconds(traffic.now - start))
         result.requests = traffic.requests.dropFirst(earlierRequests).map {
-            Request(probe: $0.probe, client: $0.client, node: $0.node, sent: $0.sent - start, failure: $0.failure)
+            Request(probe: probeIndices[$0.probe], client: $0.client, node: $0.node, sent: $0.sent - start, failure: $0.failure)
         }
         let verdict = TrialVerdict(of: trial, start: start, requests: result.requests, whileAway: whileAway, final: final)
         result.tally = Tally(result.requests)
         result.pausedNode = paused?.node
-        result.outage = verdict.outage
-        result.back = verdict.back
-        result.damages = damages + verdict.damages + (try await markers.losses(in: sample))
+        (result.outage, result.back, result.doubts) = (verdict.outage, verdict.back, doubts)
         timeline.rebase(to: start)
         result.timeline = timeline
+        let deployed = ServiceOutline.all(in: trial.kind == .downgrade ? deployment.former ?? deployment.stack : deployment.stack)
+        result.damages = damages + verdict.damages + result.sharedVolumes(of: deployed, survey: survey)
+        result.damages += try await markers.losses(in: sample)
+        if trial.kind == .release, let service = deployedService, survey.isProbed(service.name) {
+            result.addSkipped(service.skippedStartPeriod)
+        }
         return result
     }
 
-    /// Waits until all probes get good answers. A rollback also needs an update before it.
+    /// The reasons why this trial cannot show that writes outlive a power failure.
+    private var powerDoubts: [String] {
+        guard trial.cutsPower, lab.topology.isLight else { return [] }
+        let hit = survey.stores.filter { store in
+            sample.containers(of: store.fullName).contains { trial.node ?? $0.node == $0.node }
+        }
+        guard !hit.isEmpty || workload.user.writes else { return [] }
+        return ["light machines keep unsynced data in a power failure, so only virtual ones can judge the writes"]
+    }
+
+    /// Waits until all services answer. A rollback also needs an update before it, and the way back the step to the new release.
     ///
     /// - Returns: the state after that update if it has failed, so that there is nothing to roll back.
     private func prepare() async throws -> StackState? {
+        try await waitForAnswers()
+        let state: StackState
         if trial.kind == .rollback, let service {
             let outgoing = sample.running(service.fullName).map(\.id)
             try await onManager(service.updateCommand)
-            let state = try await waitForRecovery(.init(tasks: counts, outgoing: Set(outgoing)))
-            guard state.missing.isEmpty else { return state }
+            state = try await waitForRecovery(.init(tasks: counts, outgoing: Set(outgoing)))
+        } else if trial.kind == .downgrade {
+            state = try await deploy(deployment.stack, isFormer: false)
+            // The step has a trial of its own, and the way back matters most after a bad one.
+            if !damages.isEmpty { remarks.append("the step before it has failed") }
+            damages = []
+        } else {
+            return nil
         }
-        let deadline = traffic.now + (survey.startTime * 3 + .seconds(30)).seconds
-        while let probe = traffic.probes.indices.first(where: { traffic.now - (traffic.steadySince($0) ?? .infinity) < 1 }) {
-            guard traffic.now < deadline else {
-                throw LabError("\(traffic.probes[probe].url) does not answer steadily before the trial")
-            }
-            try await Task.sleep(for: .milliseconds(100))
-        }
-        guard try await refresh() else { throw LabError("no manager answers before the trial") }
+        guard state.missing.isEmpty else { return trial.kind == .downgrade ? nil : state }
+        try await waitForAnswers()
         return nil
+    }
+
+    private func waitForAnswers() async throws {
+        let deadline = traffic.now + survey.patience.seconds
+        while true {
+            let hasAnswered = try await refresh()
+            let silent = try await readiness.silentServices(in: sample, at: traffic.now)
+            let probe = traffic.probes.indices.first { traffic.now - (traffic.steadySince($0) ?? .infinity) < 1 }
+            guard let subject = hasAnswered ? silent.min() ?? probe.map({ traffic.probes[$0].url }) : "the manager" else {
+                return
+            }
+            guard traffic.now < deadline else { throw LabError("\(subject) does not answer steadily before the trial") }
+            try await Task.sleep(for: survey.isEmulated ? .seconds(2) : .milliseconds(400))
+        }
     }
 
     /// Keeps new tasks away from the node of a single task with data, if another node can take it. Chance would decide otherwise.
@@ -145,12 +218,62 @@ actor TrialRunner {
     // MARK: Events
 
     private var service: ServiceOutline? { survey.services.first { $0.name == trial.service } }
+    /// The same service with the changes of the trial.
+    private var deployedService: ServiceOutline? { ServiceOutline.all(in: deployment.stack).first { $0.name == trial.service } }
 
     /// - Returns: the state while a node is away, and the final state.
     private func causeEvent() async throws -> (whileAway: StackState, final: StackState) {
         guard trial.node == nil else { return try await disruptNode(trial.subject) }
-        let state = if let service { try await disrupt(service) } else { try await restartAll() }
+        let state =
+            if let service {
+                try await disrupt(service)
+            } else if let former = deployment.former {
+                try await deploy(trial.kind == .upgrade ? deployment.stack : former, isFormer: trial.kind == .downgrade)
+            } else {
+                try await restartAll()
+            }
         return (state, state)
+    }
+
+    /// Deploys another release over the one that runs, and waits for its updates and jobs.
+    private func deploy(_ release: Stack, isFormer: Bool) async throws -> StackState {
+        let (start, deadline) = (traffic.now, traffic.now + timeout.seconds)
+        do {
+            try await StackDeployment(lab, stack: release, timeout: timeout).submit(
+                release, on: managers[0], anew: false, prunes: true)
+        } catch let error as LabError {
+            damages.append(
+                Damage(kind: .failedRelease, service: "", text: "\(error.description.prefix { $0 != "\n" }.prefix(300))"))
+            return try await waitForRecovery(.init(tasks: counts))
+        }
+        var lastUpdate = traffic.now
+        while traffic.now < min(lastUpdate + stablePeriod, deadline) {
+            try await Task.sleep(for: survey.isEmulated ? .seconds(2) : .milliseconds(700))
+            let isUpdating =
+                try await !refresh()
+                || sample.services.contains { ["updating", "rollback_started"].contains($0.updateStatus?.state) }
+            if isUpdating { lastUpdate = traffic.now }
+        }
+        var wait = ServiceWait(lab, for: .stack(release.name), timeout: .seconds(max(deadline - traffic.now, stablePeriod)))
+        let status = try await wait.run()
+        _ = try await refresh()
+        for service in ServiceOutline.all(in: release) {
+            let update = sample.service(service.fullName)?.updateStatus
+            let isUndone = update?.state?.hasPrefix("rollback") == true
+            let judged = status.services.first { $0.name == service.fullName }
+            guard let reason = judged?.reason ?? (isUndone ? "the swarm has rolled it back" : nil) else { continue }
+            let text =
+                "\(service.name) does not reach the release: "
+                + ([reason] + (judged?.output.suffix(1) ?? [])).joined(separator: "; ")
+            damages.append(Damage(kind: .failedRelease, service: service.name, text: text))
+        }
+        for name in counts.keys { counts[name] = status.services.first { $0.name == name && !$0.hasFinished }?.wanted ?? 0 }
+        readiness.runsFormerRelease = isFormer
+        let waited = traffic.now
+        var state = try await waitForRecovery(.init(tasks: counts))
+        // The waits above last longer than the step.
+        if state.since < waited + stablePeriod { state.since = max(start, lastUpdate) }
+        return state
     }
 
     private func disrupt(_ service: ServiceOutline) async throws -> StackState {
@@ -158,7 +281,7 @@ actor TrialRunner {
         switch trial.kind {
         case .kill: return try await kill(service)
         case .release:
-            try await onManager(service.breakCommand(isProbed: survey.isProbed(service.name)))
+            try await onManager((deployedService ?? service).breakCommand(isProbed: survey.isProbed(service.name)))
             let state = try await waitForRecovery(.init(tasks: counts, released: service.fullName))
             let update = sample.service(service.fullName)?.updateStatus?.state
             if state.missing[service.name] == nil, update != "rollback_completed" {
@@ -238,7 +361,16 @@ actor TrialRunner {
         try await forEachConcurrently(machines, limit: machines.count) { [lab] machine in
             try await Fault(verb, [machine], verb == .cut ? [.time: "1h"] : [:]).apply(to: lab)
         }
+        if verb == .kill || verb == .stop { endedTasks.formUnion(tasks(on: machines)) }
+        if verb == .start || verb == .heal { awayNodes.subtract(machines) } else { awayNodes.formUnion(machines) }
         if verb == .stop { for machine in machines { timeline.endTasks(on: machine, at: traffic.now) } }
+    }
+
+    private func directWriters() {
+        for writer in workload.databases {
+            writer.follow(
+                sample.containers(of: writer.store.fullName).first { !endedTasks.contains($0.task) }, awayNodes: awayNodes)
+        }
     }
 
     private func onManager(_ command: String) async throws { _ = try await lab.output(of: command, on: managers[0]) }
@@ -259,6 +391,7 @@ actor TrialRunner {
             return false
         }
         sample = new
+        directWriters()
         timeline.observe(
             new, names: Dictionary(uniqueKeysWithValues: survey.services.map { ($0.fullName, $0.name) }), at: traffic.now)
         return true
@@ -275,8 +408,13 @@ actor TrialRunner {
                 continue
             }
             recovery.observe(sample, at: traffic.now)
-            switch criteria.progress(of: recovery, failing: failingServices, at: traffic.now) {
-            case .ended(let state): return state
+            let silent =
+                recovery.lacking.isEmpty
+                ? try await readiness.silentServices(in: sample, without: awayNodes, at: traffic.now) : []
+            switch criteria.progress(of: recovery, failing: failingServices, silent: silent, at: traffic.now) {
+            case .ended(var state):
+                state.since = max(state.since, readiness.lastSilence)
+                return state
             case .stabilizing: continue
             case .recovering: guard traffic.now < deadline else { throw StillBusy(after: timeout) }
             }

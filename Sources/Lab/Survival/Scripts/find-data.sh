@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # find-data CONTAINER PATH...: prints "named PATH" or "anonymous PATH" for each mount with data. The arguments are the writable mounts of
 # the Compose file. A folder whose files are older than the container is a configuration.
-# For a volume of the image that has no data yet, it prints "idle PATH".
+# For a volume of the image that has no data yet, it prints "idle PATH". For a named mount to which the task has written, it adds "written PATH".
 set -eu
 container=$1
 shift
@@ -21,4 +21,5 @@ docker inspect --format '{{range .Mounts}}{{if .RW}}{{printf "%s\t%s\t%s\t%s\n" 
         *) continue ;;
     esac
     echo "$kind $target"
+    [ $kind != named ] || [ -z "$(sudo find "$source" -type f -newermt "$created" -print -quit)" ] || echo "written $target"
 done

@@ -1,0 +1,77 @@
+/// A kind of server whose writes are checked without options.
+enum Database: String, Sendable, CaseIterable {
+    case postgres, mysql, redis, mongo
+
+    /// Recognizes the name of a server's program.
+    init?(program: String) {
+        guard let kind = Self.allCases.first(where: { $0.programs.contains(program) }) else { return nil }
+        self = kind
+    }
+
+    /// Recognizes an image by its last name, unless the service runs another program of it, such as a backup.
+    init?(_ service: ServiceOutline) {
+        guard let kind = Self.allCases.first(where: { $0.images.contains(service.imageName) }), service.runsOwnServer else {
+            return nil
+        }
+        self = kind
+    }
+
+    var programs: [String] {
+        switch self {
+        case .postgres: ["postgres", "postmaster"]
+        case .mysql: ["mysqld", "mariadbd"]
+        case .redis: ["redis-server", "valkey-server"]
+        case .mongo: ["mongod"]
+        }
+    }
+
+    private var images: [String] {
+        switch self {
+        case .postgres: ["postgres", "postgis", "pgvector", "timescaledb"]
+        case .mysql: ["mysql", "mariadb"]
+        case .redis: ["redis", "valkey"]
+        case .mongo: ["mongo"]
+        }
+    }
+
+    var port: Int {
+        switch self {
+        case .postgres: 5432
+        case .mysql: 3306
+        case .redis: 6379
+        case .mongo: 27017
+        }
+    }
+
+    /// The settings with which the server has a write on its disk before it acknowledges it.
+    var durability: String {
+        switch self {
+        case .postgres: "PostgreSQL needs fsync=on and synchronous_commit=on"
+        case .mysql: "MySQL and MariaDB need InnoDB with innodb_flush_log_at_trx_commit=1"
+        case .redis:
+            "Redis and Valkey need --appendonly yes --appendfsync always. "
+                + "Run CONFIG SET appendonly yes on a server with data first, or it starts empty"
+        case .mongo: "MongoDB needs clients that write with {j: true}, or a replica set with {w: majority}"
+        }
+    }
+
+    /// Returns the folder with the data of a service; nil if its settings may choose another one than the official image.
+    func folder(of service: ServiceOutline) -> String? {
+        let isMoved = service.commandText.contains(#/--(dir|datadir|dbpath|config|defaults-file)\b|\.conf\b|data_directory|-D /#)
+        guard !isMoved, service["image"]?.contains("bitnami") != true else { return nil }
+        guard self == .postgres else { return volume }
+        // From version 18 on, the data are in a folder for each version.
+        let version = service["image"]?.firstMatch(of: #/:(?:pg)?(\d+)[^\/:]*(?:@.*)?$/#).flatMap { Int($0.1) }
+        return service["environment.PGDATA"] ?? (version ?? 18 < 18 ? volume : nil)
+    }
+
+    /// The volume of the official image. It hides that part of a mount around it.
+    var volume: String {
+        switch self {
+        case .postgres: "/var/lib/postgresql/data"
+        case .mysql: "/var/lib/mysql"
+        case .redis: "/data"
+        case .mongo: "/data/db"
+        }
+    }
+}

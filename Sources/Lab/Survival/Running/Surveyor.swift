@@ -1,0 +1,228 @@
+import DockerAPI
+import Foundation
+import LabCore
+import LabFile
+import Processes
+
+/// Examines the first deployment of a stack.
+struct Surveyor {
+    private let lab: Workspace
+    private let options: SurvivalOptions
+    private var survey: Survey
+
+    /// - Parameter status: says that all services run.
+    init(of lab: Workspace, services: [ServiceOutline], status: StackStatus, options: SurvivalOptions) {
+        (self.lab, self.options) = (lab, options)
+        let lasting = Set(status.services.filter { !$0.hasFinished && $0.running > 0 }.map(\.name))
+        survey = Survey(services: services.filter { !$0.isJob && lasting.contains($0.fullName) })
+        survey.notes = services.filter { $0.isJob || !lasting.contains($0.fullName) }.map {
+            "\($0.name) does not keep running, so it has no trials"
+        }
+        survey.chosenRequestTimeout = options.requestTimeout
+    }
+
+    /// - Throws: ``LabError`` if a probe or a command of the user fails although nothing has happened.
+    mutating func run() async throws -> Survey {
+        let nodes = try await lab.endpoints()
+        survey.engineVersion = try await lab.sample().nodes.first?.description.engine?.version ?? ""
+        survey.isEmulated =
+            try await !lab.topology.isLight ? lab.output(of: "systemd-detect-virt || :", on: nodes[0].name) == ["qemu"] : false
+        lab.events(.note("Looking for probes"))
+        try await waitForServers()
+        try await findProbes(through: nodes)
+        for service in survey.services { try await examine(service) }
+        if !options.commands.isEmpty {
+            lab.events(.note("Trying your commands while nothing happens"))
+            try await UserWorkload(options.commands, of: nil, in: lab, timeouts: (survey.requestTimeout * 3, options.timeout))
+                .rehearse(within: survey.patience)
+        }
+        // This comes late, because a service may not recover from the absence of another one.
+        let checked = try await ProbeDependencies(
+            lab: lab, services: survey.services, addresses: nodes.map(\.address), timeout: survey.requestTimeout,
+            recoveryTime: survey.patience
+        ).check(survey.probes)
+        survey.probes = checked.probes
+        survey.blindSpots += checked.blindSpots
+        for service in survey.services { try await findCheck(of: service) }
+        lab.events(.machineDone("probes", "\(survey.probes.count.counted("probe")), \(survey.stores.count.counted("database"))"))
+        return survey
+    }
+
+    private var inside: InsideProbe { InsideProbe(lab: lab, timeout: survey.requestTimeout) }
+
+    /// Waits until the servers of images with ports listen. A database may take as long as any start.
+    private mutating func waitForServers() async throws {
+        let start = SuspendingClock.now
+        var (waiting, delay) = (survey.services.filter(\.runsOwnServer), Duration.zero)
+        var isFirstRound = true
+        while let first = waiting.first {
+            if !isFirstRound { lab.events(.machine("probes", "waiting for \(first.name) to listen")) }
+            let sample = try await lab.sample()
+            for service in waiting {
+                var scan: InsideProbe.Scan?
+                if let container = sample.containers(of: service.fullName).first { scan = try? await inside.scan(container) }
+                let isDatabase = Database.allCases.contains { scan?.exposed.contains($0.port) == true }
+                let limit = isDatabase ? options.timeout : min(options.timeout, survey.requestTimeout * 30)
+                if scan?.listeners.isEmpty == false, !isFirstRound { delay = .now - start }
+                if scan?.exposed.isEmpty == true || scan?.listeners.isEmpty == false || .now > start + limit {
+                    waiting.removeAll { $0.name == service.name }
+                }
+            }
+            isFirstRound = false
+            if !waiting.isEmpty { try await Task.sleep(for: survey.requestTimeout) }
+        }
+        survey.startTime += delay
+    }
+
+    private mutating func findProbes(through nodes: [(name: String, address: String)]) async throws {
+        let (services, addresses) = (survey.services, nodes.map(\.address))
+        let search = ProbeSearch(
+            services: services, ports: ProbeSearch.ports(of: try await lab.sample().services), addresses: addresses,
+            timeout: survey.requestTimeout, startTime: min(options.timeout, .seconds(60)), headers: options.headers)
+        let found = try await search.run(wishes: options.probes)
+        survey.startTime += found.delay
+        (survey.probes, survey.blindSpots) = (found.probes, found.blindSpots)
+        survey.notes += survey.probes.filter { probe in services.contains { $0.fullName == probe.port.owner && !$0.has("ports") }
+        }.map {
+            "The stack has no Traefik, so the probe asks port \($0.port.target) of \($0.service) directly; add the proxy's file to include it"
+        }
+        try await calibrate(through: nodes)
+    }
+
+    /// Sends the requests of a trial while nothing happens, so that they are not the cause of what a trial shows.
+    private mutating func calibrate(through nodes: [(name: String, address: String)]) async throws {
+        for isFinal in [false, true] where !survey.probes.isEmpty {
+            let traffic = Traffic(survey.probes, nodes: nodes, timeout: survey.requestTimeout)
+            try await traffic.during { try await Task.sleep(for: Traffic.slowness + .seconds(1)) }
+            let failures = Dictionary(grouping: traffic.requests.filter { $0.failure != nil }, by: \.probe)
+            for (index, own) in failures.sorted(by: { $0.key < $1.key }) {
+                let probe = survey.probes[index]
+                let (subject, reason) = ("\(probe.service) at \(probe.url)", own[0].failure ?? "")
+                guard isFinal || probe.scheme != .tcp else { continue }
+                survey.probes[index].holdsConnections = false
+                survey.notes.append(
+                    isFinal
+                        ? "\(subject) fails some requests even while nothing happens (\(reason)); the trials count these, too"
+                        : "\(subject) fails with kept or slow connections (\(reason)), so it only gets short ones")
+            }
+            if failures.isEmpty { return }
+        }
+    }
+
+    // MARK: Services
+
+    private mutating func examine(_ service: ServiceOutline) async throws {
+        lab.events(.machine("probes", "examining \(service.name)"))
+        guard let container = try await runningContainer(of: service) else {
+            throw LabError("\(service.name) has stopped running before any trial: see why with lab try alone")
+        }
+        let scan = try await inside.scan(container)
+        survey.images[service.name] = scan.image
+        let ports = try await inside.answering(Array(scan.ports.prefix(8)), of: container)
+        survey.insidePorts[service.name] = ports.first
+        let server =
+            scan.listeners.first { Database(program: $0.program)?.port == $0.port }
+            ?? scan.listeners.first { Database(program: $0.program) != nil }
+        var folder: String?
+        if let server, let kind = Database(program: server.program) {
+            let store = Survey.Store(service: service.name, fullName: service.fullName, kind: kind, port: server.port)
+            try await tryWriting(to: store, in: container)
+            folder = survey.store(service.name) == nil ? nil : server.folder
+            survey.isWebServer[service.name] = false
+        } else if !ports.isEmpty {
+            let web = try await inside.answering(ports, of: container, scheme: .http)
+            survey.isWebServer[service.name] = web == scan.ports && !scan.hasUDPPort
+        }
+        try await findData(of: service, in: container, databaseFolder: folder)
+    }
+
+    private mutating func findCheck(of service: ServiceOutline) async throws {
+        guard let container = try await runningContainer(of: service) else { return }
+        let commands = checks(for: service)
+        let lines = try await lab.output(
+            of: ShellScript(PackageResources.find_check_sh).text(with: [container.id] + commands), on: container.node)
+        if lines.first == "yes" { survey.checked.insert(service.name) }
+        survey.checkCommands[service.name] = commands.first { $0 == lines.last }
+    }
+
+    /// Waits for a service that is restarting.
+    private func runningContainer(of service: ServiceOutline) async throws -> TaskContainer? {
+        let deadline = SuspendingClock.now + survey.patience + service.restartDelay
+        while .now < deadline {
+            if let container = try await lab.sample().containers(of: service.fullName).first { return container }
+            try await Task.sleep(for: .seconds(1))
+        }
+        return nil
+    }
+
+    private mutating func tryWriting(to store: Survey.Store, in container: TaskContainer) async throws {
+        let writer = DatabaseWriter(store, in: lab, survey: survey)
+        writer.follow(container)
+        let writing = Task { await writer.run() }
+        defer { writing.cancel() }
+        let deadline = SuspendingClock.now + survey.requestTimeout * 15
+        while !writer.isAnswering, .now < deadline {
+            if writer.log.lastFailure?.contains(#/READONLY|read-only (transaction|option)|not master|not primary/#) == true {
+                return survey.notes.append("\(store.service) is a read-only replica, so it gets no writes")
+            }
+            try await Task.sleep(for: .milliseconds(200))
+        }
+        do {
+            guard writer.isAnswering else { throw LabError(writer.log.lastFailure ?? "its client does not answer") }
+            guard try await writer.count().lost == 0 else { throw LabError("it does not return what it has acknowledged") }
+            survey.stores.append(store)
+        } catch {
+            try Task.checkCancellation()
+            survey.unwritable[store.service] = "\(error)"
+        }
+    }
+
+    /// - Parameter databaseFolder: holds data, also if the server has not saved any yet.
+    private mutating func findData(of service: ServiceOutline, in container: TaskContainer, databaseFolder: String?) async throws
+    {
+        let script = ShellScript(PackageResources.find_data_sh).text(with: [container.id] + service.writablePaths)
+        let lines = try await lab.output(of: script, on: container.node).prefix(40)
+        if !lines.isEmpty { survey.withVolumes.insert(service.name) }
+        var mounts: [Survey.DataMount] = []
+        for line in lines {
+            guard let match = line.wholeMatch(of: #/(named|anonymous|idle) (\/.{0,500})/#) else { continue }
+            let (kind, path) = (match.1, String(match.2))
+            if kind != "idle" || path == databaseFolder {
+                let isWritten = path == databaseFolder || lines.contains("written \(path)")
+                mounts.append(Survey.DataMount(path: path, isAnonymous: kind != "named", isWritten: isWritten))
+            } else if databaseFolder == nil {
+                survey.notes.append(
+                    "\(service.name) has an empty volume without a name at \(path): each new task loses what is written there")
+            }
+        }
+        survey.data[service.name] = mounts.sorted { $0.path < $1.path }
+    }
+
+    /// Returns health checks with the programs that images usually have. A check only requests a page that is shown to need no other
+    /// service, because the swarm would otherwise kill this one whenever that one fails.
+    private func checks(for service: ServiceOutline) -> [String] {
+        let direct = survey.probes.first { $0.service == service.name && $0.port.owner == service.fullName }
+        guard let port = direct?.port.target ?? TraefikRoute(labels: service.labels)?.port ?? survey.insidePorts[service.name]
+        else {
+            return []
+        }
+        let url = ShellWord.quote("http://127.0.0.1:\(port)\(direct?.path ?? "/")")
+        let requests = ["wget -q -T 5 -O /dev/null \(url)", "curl -fsS -m 5 -o /dev/null \(url)"]
+        return (direct?.scheme == .http && direct?.needs == [] ? requests : []) + [
+            "nc -z 127.0.0.1 \(port)", "bash -c ': </dev/tcp/127.0.0.1/\(port)'",
+            "python3 -c 'import socket; socket.create_connection((\"127.0.0.1\", \(port)))'",
+        ]
+    }
+}
+
+extension Workspace {
+    /// Returns the running machines, at whose addresses clients reach the published ports.
+    func endpoints() async throws -> [(name: String, address: String)] {
+        let all = try await machines().compactMap { machine in machine.address.map { (name: machine.name, address: $0) } }
+        guard !all.isEmpty else { throw LabError("no machine of the swarm runs") }
+        return all
+    }
+
+    /// Returns the state of a swarm whose first manager runs.
+    func sample() async throws -> SwarmSample { try await SwarmSample(from: fleet.swarm(of: topology.managers[0].name)) }
+}

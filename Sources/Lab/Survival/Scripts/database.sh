@@ -1,0 +1,32 @@
+# shellcheck shell=bash
+# database CLIENT KIND CONTAINER PORT read: prints the stored numbers, and then "end".
+# database CLIENT KIND CONTAINER PORT write FIRST LAST MILLISECONDS: stores numbers over one connection, and prints each as soon as the
+# server has acknowledged it. CLIENT is the text of database-client.sh.
+client=$1 kind=$2 container=$3 port=$4 action=$5 first=$6 last=$7 pause=$8
+table='create table if not exists swarmlab_writes (n bigint primary key);'
+collection="var writes = db.getSiblingDB('swarmlab').writes;"
+
+statements() {
+    case $kind-$action in
+        redis-read) printf '%s\n' 'ZRANGE swarmlab:writes 0 -1' 'ECHO end' ;;
+        mongo-read) echo "$collection writes.find().forEach(function (row) { print('' + row._id) }); print('end')" ;;
+        mongo-write) echo "$collection for (var n = $first; n <= $last; n++) { writes.insertOne({_id: n}); print('' + n); sleep($pause) }" ;;
+        *-read) printf '%s\n' "$table" 'select n from swarmlab_writes;' "select 'end';" ;;
+        *)
+            [ "$kind" = redis ] || echo "$table"
+            # Waits without starting a program, which takes long on an emulated machine.
+            exec {idle}<> <(:)
+            printf -v seconds '0.%03d' "$pause"
+            for ((n = first; n <= last; n++)); do
+                case $kind in
+                    redis) echo "ZINCRBY swarmlab:writes $n $n" ;;
+                    *) printf '%s\n' "insert into swarmlab_writes values ($n);" "select $n;" ;;
+                esac || return
+                read -r -t "$seconds" -u "$idle"
+            done
+            ;;
+    esac
+}
+
+mapfile -t words < <(docker inspect --format '{{range .Args}}{{println .}}{{end}}' "$container")
+statements | docker exec --interactive "$container" sh -c "$client" sh "$kind" "$port" "${words[@]}"

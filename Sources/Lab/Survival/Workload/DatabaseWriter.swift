@@ -1,0 +1,112 @@
+import Foundation
+import LabCore
+import LabFile
+import Processes
+import Synchronization
+
+/// Stores numbered values in a database through the client of its image, and follows it from task to task.
+final class DatabaseWriter: Sendable {
+    private struct State {
+        /// The task that clients would use.
+        var target: TaskContainer?
+        var awayNodes: Set<String> = []
+        /// The IDs of the containers with an open connection, and of those that have acknowledged a write.
+        var connected: Set<String> = []
+        var answered: Set<String> = []
+    }
+
+    let store: Survey.Store
+    let log = WriteLog()
+    private let lab: Workspace
+    /// The time limit of one request.
+    private let timeout: Duration
+    /// The milliseconds between two writes. More writes would keep an emulated machine from starting its tasks.
+    private let pause: Int
+    private let state = Mutex(State())
+
+    /// Bounds a connection that outlives its reader.
+    private static let writesPerConnection = 20_000
+
+    init(_ store: Survey.Store, in lab: Workspace, survey: Survey) {
+        (self.store, self.lab, timeout, pause) = (store, lab, survey.requestTimeout, survey.isEmulated ? 150 : 50)
+    }
+
+    /// True if the current task has acknowledged a write.
+    var isAnswering: Bool { state.withLock { state in state.target.map { state.answered.contains($0.id) } ?? false } }
+
+    /// Sends new writes to a task. A connection to its predecessor stays until that one ends, or its node is away.
+    func follow(_ target: TaskContainer?, awayNodes: Set<String> = []) {
+        state.withLock { ($0.target, $0.awayNodes) = (target.flatMap { awayNodes.contains($0.node) ? nil : $0 }, awayNodes) }
+    }
+
+    /// Writes until the task is cancelled.
+    func run() async {
+        await withDiscardingTaskGroup { group in
+            while !Task.isCancelled {
+                let new = state.withLock { state in state.target.flatMap { state.connected.insert($0.id).inserted ? $0 : nil } }
+                if let new { group.addTask { await self.connect(to: new) } }
+                try? await Task.sleep(for: .milliseconds(200))
+            }
+        }
+    }
+
+    /// Reads the writes back from the current task.
+    func count() async throws -> WriteCount {
+        try await log.count {
+            guard let target = state.withLock({ $0.target }) else { throw LabError("it has no running task") }
+            let result = try await run(["read"], in: target, timeout: timeout * 15) { _, _ in }
+            guard result.succeeded, result.text.nonEmptyLines.last == "end" else { throw LabError(result.complaint) }
+            return result.text
+        }
+    }
+
+    private func connect(to target: TaskContainer) async {
+        await withTaskGroup { group in
+            group.addTask { await self.write(to: target) }
+            group.addTask {
+                while !Task.isCancelled, !self.state.withLock({ $0.awayNodes.contains(target.node) }) {
+                    try? await Task.sleep(for: .milliseconds(200))
+                }
+            }
+            await group.next()
+            group.cancelAll()
+        }
+        try? await Task.sleep(for: timeout / 2)
+        state.withLock { _ = $0.connected.remove(target.id) }
+    }
+
+    private func write(to target: TaskContainer) async {
+        let numbers = log.reserve(Self.writesPerConnection)
+        let arguments = ["write", "\(numbers.lowerBound)", "\(numbers.upperBound - 1)", "\(pause)"]
+        let unfinished = Mutex(Data())
+        do {
+            let result = try await run(arguments, in: target, timeout: .seconds(3600)) { stream, data in
+                guard stream == .standardOutput else { return }
+                let lines = unfinished.withLock { rest in
+                    let lines = (rest + data).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+                    rest = Data(lines[lines.count - 1].prefix(100))
+                    return lines.dropLast()
+                }
+                for number in lines.compactMap({ Int(String(decoding: $0, as: UTF8.self)) }) where numbers.contains(number) {
+                    self.log.acknowledge(number)
+                    self.state.withLock { _ = $0.answered.insert(target.id) }
+                }
+            }
+            if !result.succeeded { log.fail(result.complaint) }
+        } catch {
+            if !Task.isCancelled { log.fail("\(error)") }
+        }
+    }
+
+    private func run(_ action: [String], in target: TaskContainer, timeout: Duration, output: @escaping OutputHandler)
+        async throws
+        -> CommandResult
+    {
+        let client = ShellScript(PackageResources.database_client_sh).text
+        let script = ShellScript(PackageResources.database_sh).text(
+            with: [client, store.kind.rawValue, target.id, "\(store.port)"] + action)
+        return try await OutputLimit(bytes: WriteLog.maxOutput).run(output) { [lab] in
+            try await lab.fleet.run("bash", on: target.node, input: Data(script.utf8), timeout: timeout, output: $0)
+        }
+    }
+}

@@ -1,0 +1,68 @@
+import LabCore
+import LabFile
+
+/// The writers of a trial, and their verdict.
+struct Workload: Sendable {
+    let databases: [DatabaseWriter]
+    let user: UserWorkload
+
+    private var logs: [WriteLog] { databases.map(\.log) + (user.writes ? [user.log] : []) }
+
+    /// Writes to the databases until `work` has ended.
+    func writing<Result>(isolation: isolated (any Actor)? = #isolation, _ work: () async throws -> Result) async rethrows
+        -> Result
+    {
+        let tasks = databases.map { writer in Task { await writer.run() } }
+        defer { for task in tasks { task.cancel() } }
+        return try await work()
+    }
+
+    /// Waits until all writers are at work, and have writes that are newer than the last sync of the machines.
+    func warmUp(within time: Duration) async throws {
+        guard !logs.isEmpty else { return }
+        let (deadline, before) = (SuspendingClock.now + time, logs.map(\.acknowledged.count))
+        try await Task.sleep(for: .seconds(2))
+        while let (log, _) = zip(logs, before).first(where: { $0.acknowledged.count < $1 + 3 }) {
+            guard .now < deadline else {
+                throw LabError("no write is acknowledged before the trial: \(log.lastFailure ?? "none has ended")")
+            }
+            try await Task.sleep(for: .milliseconds(100))
+        }
+    }
+
+    /// Reads all writes back, runs the user's check, and adds what they show to a result.
+    ///
+    /// - Parameter patience: the time for which a read that fails is repeated.
+    func judge(_ result: inout TrialResult, patience: Duration) async throws {
+        let down = result.damages.filter { $0.kind == .down }.map(\.service)
+        let readers: [(service: String?, count: () async throws -> WriteCount)] =
+            databases.map { ($0.store.service, $0.count) } + (user.writes ? [(nil, user.count)] : [])
+        for (service, count) in readers where !down.contains(service ?? "") {
+            let subject = service.map { "writes to \($0)" } ?? "writes of --write"
+            do {
+                let count = try await Self.repeating(count, for: down.isEmpty ? patience : .zero)
+                result.writes[service ?? ""] = count
+                guard count.lost > 0 else { continue }
+                let text = "\(count.lost) of \(count.acknowledged) acknowledged \(subject) are lost"
+                result.damages.append(Damage(kind: .lostWrites, service: service ?? "", text: text))
+            } catch {
+                try Task.checkCancellation()
+                result.damages.append(
+                    Damage(kind: .unreadable, service: service ?? "", text: "the \(subject) cannot be read: \(error)"))
+            }
+        }
+        if let complaint = try await user.check() {
+            result.damages.append(Damage(kind: .failedCheck, service: "", text: "--after has failed: \(complaint)"))
+        }
+        result.remarks += [user.remark].compactMap(\.self)
+    }
+
+    private static func repeating(_ count: () async throws -> WriteCount, for time: Duration) async throws -> WriteCount {
+        let deadline = SuspendingClock.now + time
+        while .now < deadline {
+            if let count = try? await count() { return count }
+            try await Task.sleep(for: .seconds(1))
+        }
+        return try await count()
+    }
+}

@@ -1,0 +1,56 @@
+import Testing
+
+@testable import LabSurvival
+
+@Suite struct DangerTests {
+    /// Returns the keys of the dangers, with `!` for a fatal one.
+    private func dangers(_ services: String, volume: String = "") throws -> String {
+        let project = try Project("services: {\(services)}\nvolumes: {data: {\(volume)}}")
+        return Danger.all(in: project.stack).map { "\($0.service):\($0.key)\($0.isFatal ? "!" : "")" }.joined(separator: " ")
+    }
+
+    private static let first = "deploy: {update_config: {order: start-first}}"
+
+    @Test(arguments: [
+        ("image: postgres:15, volumes: ['data:/var/lib/postgresql/data'], \(first)", "a:deploy.update_config.order!"),
+        ("image: postgres:18, volumes: ['data:/var/lib/postgresql/18/docker']", ""),
+        (
+            "image: 'r.example.org:5000/x/mariadb', volumes: ['/srv/db:/var/lib/mysql/'], deploy: {replicas: 2}",
+            "a:deploy.replicas!"
+        ),
+        ("image: shop, volumes: ['data:/uploads'], \(first)", "a:deploy.update_config.order"),
+        ("image: shop, volumes: ['data:/uploads'], deploy: {replicas: 2}", "a:deploy.replicas"),
+        ("image: shop, volumes: ['data:/uploads:ro', './html:/html'], deploy: {replicas: 2}", ""),
+        ("image: shop, volumes: ['data:/uploads'], deploy: {mode: global}", ""),
+    ])
+    func `two writers on a volume are a danger, and fatal for a database`(service: String, expected: String) throws {
+        #expect(try dangers("a: {\(service)}") == expected)
+    }
+
+    @Test func `a volume for each replica, and a file server, have no second writer`() throws {
+        let replicas = "volumes: ['data:/data'], deploy: {replicas: 3}"
+        #expect(try dangers("a: {image: redis, \(replicas)}", volume: "name: 'data-{{.Task.Slot}}'") == "")
+        #expect(try dangers("a: {image: shop, \(replicas)}", volume: "driver_opts: {type: nfs, device: ':/srv'}") == "")
+        #expect(try dangers("a: {image: redis, \(replicas)}", volume: "driver_opts: {type: nfs}") == "a:deploy.replicas!")
+    }
+
+    @Test(arguments: [
+        ("image: redis:7, volumes: ['data:/var/lib/redis']", true), ("image: mongo, volumes: ['data:/data']", true),
+        ("image: postgres:15-alpine, volumes: ['data:/var/lib/postgresql']", true),
+        ("image: mysql, volumes: [/var/lib/mysql]", true),
+        ("image: postgres:15, environment: [PGDATA=/srv/pg/15], volumes: ['data:/srv/pg']", false),
+        ("image: postgres, volumes: ['data:/var/lib/postgresql']", false), ("image: redis, command: --dir /srv", false),
+        ("image: postgres:15, command: pg_dump -h db -U postgres", false), ("image: redis, command: --replicaof a 6379", false),
+    ])
+    func `the data of a database have to be in its volume`(service: String, isDanger: Bool) throws {
+        #expect(try dangers("a: {\(service)}") == (isDanger ? "a:volumes" : ""))
+    }
+
+    @Test(arguments: [("", "node.role == manager", true), ("node.labels.db == yes", "node.labels.db==yes", false)])
+    func `a reader has to be on the node of its writer`(one: String, other: String, isDanger: Bool) throws {
+        func place(_ constraint: String) -> String { "deploy: {placement: {constraints: [\(constraint)]}}" }
+        let services =
+            "a: {image: x, volumes: ['data:/a:ro'], \(place(one))}, b: {image: y, volumes: ['data:/b'], \(place(other))}"
+        #expect(try dangers(services) == (isDanger ? "a:volumes" : ""))
+    }
+}

@@ -1,0 +1,68 @@
+import LabCompose
+import Synchronization
+import Testing
+
+@testable import LabSurvival
+
+@Suite struct OverrideCheckTests {
+    private let project: Project
+    private let baseline = [TrialResult(.update, failed: 60), TrialResult(.kill, failed: 10)]
+
+    init() throws { project = try Project(web: "init: true") }
+
+    /// Checks a health check and `start-first`, which have each helped an update.
+    ///
+    /// - Parameter kill: returns the result of the other trial with some settings.
+    private func check(kill: @escaping @Sendable (ServiceOutline) -> TrialResult) async throws -> OverrideCheck.Outcome {
+        let remedies = Remedies(service: project.services[0], survey: project.survey)
+        let symptom = Symptom.ofRollouts(of: project.services[0], in: baseline, twins: [], survey: project.survey)[0]
+        let proofs = [remedies.healthCheck(), remedies.startFirst("update_config")].compactMap(\.self).map {
+            Proof(symptom: symptom, remedies: [$0], after: TrialResult(.update))
+        }
+        return try await OverrideCheck(baseline: baseline, tolerance: .seconds(5)) { [stack = project.stack] trial, changes in
+            var stack = stack
+            stack.apply(changes)
+            return trial.kind == .kill ? kill(ServiceOutline.all(in: stack)[0]) : TrialResult(.update)
+        }.check(proofs)
+    }
+
+    private func keys(_ outcome: OverrideCheck.Outcome) -> [String] { outcome.proofs.flatMap(\.remedies).map(\.key) }
+
+    @Test func `harmless advice stays, after all trials`() async throws {
+        let outcome = try await check { _ in TrialResult(.kill, failed: 15) }
+        #expect(keys(outcome).count == 2 && outcome.results.map(\.trial.kind) == [.update, .kill] && outcome.dropped.isEmpty)
+    }
+
+    @Test(arguments: [
+        TrialResult(.kill, failed: 90), TrialResult(.kill, damage: .down), TrialResult(.kill, damage: .lostWrites),
+        TrialResult(trial: Trial(kind: .kill, subject: "web"), error: "web does not start"),
+    ])
+    func `the advice that makes another trial worse is dropped`(worse: TrialResult) async throws {
+        let outcome = try await check { $0.has("healthcheck") ? worse : TrialResult(.kill, failed: 10) }
+        #expect(keys(outcome) == ["deploy.update_config.order"])
+        #expect(outcome.dropped.count == 1 && outcome.dropped[0].contains("healthcheck"))
+        #expect(outcome.results.map(\.tally.failed) == [0, 10])
+    }
+
+    @Test func `advice is not blamed for a trial that is also worse without it`() async throws {
+        #expect(keys(try await check { _ in TrialResult(.kill, failed: 90) }).count == 2)
+    }
+
+    @Test func `a longer outage by chance is repeated, but a rare loss of data counts`() async throws {
+        for (once, remaining) in [(TrialResult(.kill, failed: 90), 2), (TrialResult(.kill, damage: .lostWrites), 1)] {
+            let isFirst = Mutex(true)
+            let outcome = try await check { _ in
+                isFirst.withLock { exchange(&$0, with: false) } ? once : TrialResult(.kill, failed: 10)
+            }
+            #expect(keys(outcome).count == remaining)
+        }
+    }
+
+    @Test func `less damage is worth a longer outage`() {
+        let check = OverrideCheck(baseline: [TrialResult(.update, damage: .sharedVolume)], tolerance: .seconds(5)) { _, _ in
+            throw CancellationError()
+        }
+        #expect(check.harm(in: TrialResult(.update, failed: 90)) == nil)
+        #expect(check.harm(in: TrialResult(.update, failed: 90, damage: .sharedVolume)) != nil)
+    }
+}

@@ -1,14 +1,20 @@
 name: Run a Swarmlab lab
-description: Creates a Docker Swarm of light machines on the runner, runs a lab file on it, and uploads what explains a failure
+description: Creates a Docker Swarm of light machines on the runner, runs a lab file or the trials of a stack on it, and uploads what explains a failure
 inputs:
   lab:
-    description: The lab file. Without it, the action only installs lab for later steps
+    description: The lab file. Without it and without survive, the action only installs lab for later steps
+    default: ''
+  survive:
+    description: Compose files for lab try --survive, separated by spaces
+    default: ''
+  from:
+    description: Compose files of the former release, for survive
     default: ''
   each:
     description: Scripts to run after the steps of the lab, each from the same state, such as tests/*.sh
     default: ''
   options:
-    description: Further options of lab run, separated by spaces
+    description: Further options of lab run or lab try, separated by spaces
     default: ''
   version:
     description: The release to install, such as v0.1.0. By default, that of the action, or else the newest
@@ -39,16 +45,24 @@ runs:
         echo "MACHINE_LIGHT=${MACHINE_LIGHT:-1}" >>"$GITHUB_ENV"
     - name: Run the lab
       id: run
-      if: inputs.lab != ''
+      if: inputs.lab != '' || inputs.survive != ''
       shell: bash
       env:
         LAB: ${{ inputs.lab }}
+        SURVIVE: ${{ inputs.survive }}
+        FROM: ${{ inputs.from }}
         EACH: ${{ inputs.each }}
         OPTIONS: ${{ inputs.options }}
       run: |
         folder=$(mktemp -d "$RUNNER_TEMP/swarmlab.XXXXXX")
         echo "folder=$folder" >>"$GITHUB_OUTPUT"
         read -ra options <<<"$OPTIONS"
+        if [[ -n $SURVIVE ]]; then
+          [[ -z $LAB ]] || { echo "::error::Give either lab or survive, and use the action twice for both"; exit 1; }
+          read -ra files <<<"${SURVIVE//$'\n'/ }"
+          for file in $FROM; do options+=(--from "$file"); done
+          exec lab try "${files[@]}" --survive --output "$folder" --junit "$folder/results.xml" --summary "$GITHUB_STEP_SUMMARY" "${options[@]}"
+        fi
         [[ -z $EACH ]] || options+=(--each "$EACH")
         lab run "$LAB" --artifacts "$folder" --junit "$folder/results.xml" "${options[@]}"
     - name: Upload the results

@@ -5,6 +5,9 @@
 #   swarm:
 #     extends: .swarmlab
 #     variables: {LAB: cluster.yaml}
+#   survival:
+#     extends: .swarmlab-survive
+#     variables: {STACK: compose.yaml}
 .swarmlab:
   variables:
     LAB: lab.yaml
@@ -37,3 +40,17 @@
     paths: [swarmlab]
     reports:
       junit: swarmlab/results.xml
+
+# Runs lab try --survive. The merge request lists the trials among its tests, and links to the report.
+.swarmlab-survive:
+  extends: .swarmlab
+  variables:
+    STACK: compose.yaml
+  script:
+    - mkdir -p swarmlab
+    - sudo --preserve-env --user "$(id -un)" env PATH="$PATH" lab try $STACK --survive --output swarmlab --junit swarmlab/results.xml --summary swarmlab/survive.md $LAB_OPTIONS
+  # lab try removes its machines when it is interrupted.
+  after_script: []
+  artifacts:
+    expose_as: survival report
+    paths: [swarmlab/]

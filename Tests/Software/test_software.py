@@ -45,12 +45,21 @@ def test_each_database_gets_writes_without_an_option_and_light_machines_do_not_j
     assert blackout["verdict"] == "unknown" or [damage["service"] for damage in blackout["damages"]] == ["mongo"]
 
 
-def test_a_power_failure_of_a_virtual_machine_loses_only_unsynced_writes(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(("others", "harmed"), [((), {"postgres", "redis"}), (("power-safe.yaml",), set())], ids=["unsafe", "safe"])
+def test_a_power_failure_of_a_virtual_machine_loses_only_unsynced_writes(
+    others: tuple[str, ...], harmed: set[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("MACHINE_LIGHT", "0")
     choose("power")
+    found: set[str] = set()
     # A power failure just after a sync loses nothing.
-    report = survive(*ALONE, "--only=blackout", "--repeat=2", "--timeout=15m")
-    assert sorted(damages(report)["blackout"]) == ["lostWrites postgres-off", "lostWrites redis-everysec"]
+    for _ in range(3):
+        (trial,) = survive(*others, *ALONE, "--only=blackout", "--timeout=15m", "--no-advice")["trials"]
+        # Redis may also refuse a file whose end is damaged.
+        found |= {damage["service"] for damage in trial["damages"]}
+        if found >= harmed:
+            break
+    assert found == harmed
 
 
 def test_a_wrong_password_is_no_pass() -> None:

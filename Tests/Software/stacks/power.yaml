@@ -1,20 +1,12 @@
-# Two servers that acknowledge a write before it is on the disk, and the same two with safe settings.
+# Two servers that acknowledge a write before it is on the disk. power-safe.yaml corrects them.
 services:
-  redis-everysec:
+  redis:
     image: trial/redis:7
     command: --appendonly yes --appendfsync everysec
-    volumes: [a:/data]
-  redis-always:
-    image: trial/redis:7
-    command: --appendonly yes --appendfsync always
-    volumes: [b:/data]
-  postgres-off:
+    volumes: [redis:/data]
+  postgres:
     image: trial/postgres:15
     command: -c synchronous_commit=off
     environment: {POSTGRES_PASSWORD: example}
-    volumes: [c:/var/lib/postgresql/data]
-  postgres-on:
-    image: trial/postgres:15
-    environment: {POSTGRES_PASSWORD: example}
-    volumes: [d:/var/lib/postgresql/data]
-volumes: {a: {}, b: {}, c: {}, d: {}}
+    volumes: [postgres:/var/lib/postgresql/data]
+volumes: {redis: {}, postgres: {}}

@@ -25,6 +25,7 @@ enum LabKeys {
     static let exercise = ["hint", "check", "mistakes", "answers", "afterwards", "break"]
     /// A step has at most one of these.
     static let actions = ["run", "deploy", "upgrade", "fault", "wait", "checkpoint", "rewind", "suspend", "resume"]
+    static let writes = ["write", "read", "on", "timeout"]
     static let deploy = ["files", "name"]
     static let upgrade = ["to", "machines", "drain", "maxFailures"]
     static let lesson = ["title", "order", "level", "duration", "goals", "summary"]
@@ -47,6 +48,6 @@ enum LabKeys {
         "fault": fault, "expect": ExpectationReader.keys, "count": CountExpectation.keys, "until": until, "repeat": `repeat`,
         "capture": capture,
         "captureTable": captureTable, "deploy": deploy, "upgrade": upgrade, "provision": provision, "card": card,
-        "lesson": lesson, "mistake": mistake, "answer": answer, "writes": Writes.keys,
+        "lesson": lesson, "mistake": mistake, "answer": answer, "writes": writes,
     ]
 }

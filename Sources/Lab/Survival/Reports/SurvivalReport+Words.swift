@@ -41,7 +41,8 @@ extension SurvivalReport {
         let busy = results.count(where: \.isBusy)
         if busy > 0 { lines.append("The computer was too busy during \(busy.counted("trial")), so their times mean nothing") }
         if busyExperiments > 0 {
-            lines.append("The computer was too busy for \(busyExperiments.counted("trial")) with changes, so advice may be missing")
+            lines.append(
+                "The computer was too busy for \(busyExperiments.counted("trial")) with changes, so advice may be missing")
         }
         if !plan.unchosen.isEmpty {
             let kinds = Trial.Kind.allCases.filter { kind in plan.unchosen.contains { $0.kind == kind } }.map { kind in

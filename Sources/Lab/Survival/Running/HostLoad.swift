@@ -2,8 +2,8 @@ import Foundation
 
 /// Measures how many threads want each processor of this computer. If they have to wait, slow answers are not the stack's fault.
 enum HostLoad {
-    /// Above this load, programs get less than a sixth of a processor, and requests begin to time out.
-    static let limit = 6.0
+    /// Above this load, programs get less than a tenth of a processor, and requests begin to time out.
+    static let limit = 10.0
 
     /// Returns the load that a text of `/proc/stat` shows, without its reader.
     static func parse(_ statistics: String) -> Double? {

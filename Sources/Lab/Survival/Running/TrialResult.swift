@@ -1,48 +1,5 @@
 import LabCore
 
-/// Harm that a trial has done to a service.
-struct Damage: Sendable, Equatable {
-    /// In the order of their weight.
-    enum Kind: String, Sendable, CaseIterable {
-        /// The former release serves, but the update to the broken one is not over.
-        case paused
-        /// The service only comes back together with its node.
-        case waiting
-        /// Two tasks have had a volume at once to which the service writes.
-        case sharedVolume
-        /// The swarm has not reached the release that was deployed.
-        case failedRelease
-        /// The user's own check has failed.
-        case failedCheck
-        case lostWrites
-        /// The writes cannot be read back.
-        case unreadable
-        /// The successor of a task does not have its volume.
-        case lostData
-        /// The service does not come back by itself.
-        case down
-
-        /// True if the stack has not survived.
-        var isFatal: Bool { self != .paused && self != .waiting }
-        /// True if a slow computer cannot be the cause.
-        var isCertain: Bool { [.sharedVolume, .lostWrites, .lostData].contains(self) }
-    }
-
-    let kind: Kind
-    /// Empty if the user's commands have found it.
-    let service: String
-    let text: String
-
-    var isFatal: Bool { kind.isFatal }
-}
-
-extension [Damage] {
-    /// A number by which one damage outweighs all of lighter kinds.
-    var weight: Int {
-        Damage.Kind.allCases.enumerated().filter { _, kind in contains { $0.kind == kind } }.reduce(0) { $0 + 1 << $1.offset }
-    }
-}
-
 /// The observations of one trial.
 struct TrialResult: Sendable {
     /// The end of an outage, or of the wait for all tasks.

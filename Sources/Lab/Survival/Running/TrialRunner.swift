@@ -52,26 +52,11 @@ actor TrialRunner {
         self.sample = sample
         managers = lab.topology.managers.map(\.name)
         counts = Dictionary(uniqueKeysWithValues: survey.services.map { ($0.fullName, sample.running($0.fullName).count) })
-        let ports = ProbeSearch.ports(of: sample.services)
-        let all = survey.probes.map { probe in
-            var probe = probe
-            if probe.port.isDynamic {
-                probe.port =
-                    ports.first { $0.isDynamic && $0.owner == probe.port.owner && $0.target == probe.port.target } ?? probe.port
-            }
-            return probe
-        }
-        // The former release may lack a page.
-        let (addresses, deadline) = (nodes.map(\.address), SuspendingClock.now + survey.patience)
-        probeIndices = try await Array(all.indices).concurrentCompactMap { index in
-            guard trial.changesRelease else { return index }
-            guard ports.contains(where: { $0.number == all[index].port.number }) else { return nil }
-            return try await all[index].succeeds(addresses, timeout: survey.requestTimeout, until: deadline) ? index : nil
-        }
-        remarks = all.indices.filter { [probeIndices] in !probeIndices.contains($0) }.map {
-            "the former release does not answer \(all[$0].url)"
-        }
-        traffic = Traffic(probeIndices.map { all[$0] }, nodes: nodes, timeout: survey.requestTimeout)
+        let all = survey.probes(in: sample)
+        let probes = trial.changesRelease ? try await survey.answering(all, in: sample, at: nodes.map(\.address)) : all
+        probeIndices = all.indices.filter { probes.contains(all[$0]) }
+        remarks = all.filter { !probes.contains($0) }.map { "the former release does not answer \($0.url)" }
+        traffic = Traffic(probes, nodes: nodes, timeout: survey.requestTimeout)
         let databases = survey.stores.filter { sample.service($0.fullName) != nil }.map {
             DatabaseWriter($0, in: lab, survey: survey)
         }
@@ -96,7 +81,10 @@ actor TrialRunner {
             var (result, load) = try await workload.user.during {
                 try await HostLoad.during { try await measure(after: failure) }
             }
-            try await workload.judge(&result, patience: survey.patience)
+            let down = result.damages.filter { $0.kind == .down }.map(\.service)
+            let findings = try await workload.judge(down: down, patience: survey.patience)
+            (result.writes, result.damages) = (findings.writes, result.damages + findings.damages)
+            result.remarks += [workload.user.remark].compactMap(\.self)
             result.record(load: load)
             return result
         }
@@ -124,11 +112,25 @@ actor TrialRunner {
         result.timeline = timeline
         let deployed = ServiceOutline.all(in: trial.kind == .downgrade ? deployment.former ?? deployment.stack : deployment.stack)
         result.damages = damages + verdict.damages + result.sharedVolumes(of: deployed, survey: survey)
+        for damage in verdict.damages where damage.kind == .down { result.remarks += await lastWords(of: damage.service) }
         result.damages += try await markers.losses(in: sample)
         if trial.kind == .release, let service = deployedService, survey.isProbed(service.name) {
             result.addSkipped(service.skippedStartPeriod)
         }
         return result
+    }
+
+    /// Returns the last line of a service's last task that has failed, which often says why.
+    private func lastWords(of name: String) async -> [String] {
+        let id = survey.services.first { $0.name == name }.flatMap { sample.service($0.fullName) }?.id
+        let failed = sample.tasks.filter { $0.serviceID == id && $0.status.state == "failed" && !$0.isBroken }
+        guard let task = failed.max(by: { $0.version.index < $1.version.index }), task.status.container?.exitCode != 137 else {
+            return []
+        }
+        let command = "timeout 30 docker service logs --raw --tail 1 -- \(ShellWord.quote(task.id)) 2>&1 | tail --bytes 1000"
+        return ((try? await lab.output(of: command, on: managers[0])) ?? []).suffix(1).map {
+            "\(name) has printed: \($0.prefix(300))"
+        }
     }
 
     /// The reasons why this trial cannot show that writes outlive a power failure.
@@ -257,16 +259,7 @@ actor TrialRunner {
         var wait = ServiceWait(lab, for: .stack(release.name), timeout: .seconds(max(deadline - traffic.now, stablePeriod)))
         let status = try await wait.run()
         _ = try await refresh()
-        for service in ServiceOutline.all(in: release) {
-            let update = sample.service(service.fullName)?.updateStatus
-            let isUndone = update?.state?.hasPrefix("rollback") == true
-            let judged = status.services.first { $0.name == service.fullName }
-            guard let reason = judged?.reason ?? (isUndone ? "the swarm has rolled it back" : nil) else { continue }
-            let text =
-                "\(service.name) does not reach the release: "
-                + ([reason] + (judged?.output.suffix(1) ?? [])).joined(separator: "; ")
-            damages.append(Damage(kind: .failedRelease, service: service.name, text: text))
-        }
+        damages += ServiceOutline.all(in: release).compactMap { Damage(ofReleased: $0, status: status, sample: sample) }
         for name in counts.keys { counts[name] = status.services.first { $0.name == name && !$0.hasFinished }?.wanted ?? 0 }
         readiness.runsFormerRelease = isFormer
         let waited = traffic.now

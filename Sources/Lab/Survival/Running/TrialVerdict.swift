@@ -1,3 +1,4 @@
+import LabCore
 import LabFile
 
 /// The state in which a wait for the stack has ended.
@@ -68,5 +69,16 @@ extension TrialResult {
         if case .after(let own) = outage, own > .seconds(1) { outage = .after(own + time) }
         if case .after(let own) = back { back = .after(own + time) }
         remarks.append("the times include \(time.brief) of start_period, for which the trial did not wait")
+    }
+}
+
+extension Damage {
+    /// Returns nil if a service has reached the release that was deployed.
+    init?(ofReleased service: ServiceOutline, status: StackStatus, sample: SwarmSample) {
+        let isUndone = sample.service(service.fullName)?.updateStatus?.state?.hasPrefix("rollback") == true
+        let judged = status.services.first { $0.name == service.fullName }
+        guard let reason = judged?.reason ?? (isUndone ? "the swarm has rolled it back" : nil) else { return nil }
+        let details = ([reason] + (judged?.output.suffix(1) ?? [])).joined(separator: "; ")
+        self.init(kind: .failedRelease, service: service.name, text: "\(service.name) does not reach the release: \(details)")
     }
 }

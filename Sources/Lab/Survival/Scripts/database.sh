@@ -20,6 +20,7 @@ statements() {
             for ((n = first; n <= last; n++)); do
                 case $kind in
                     redis) echo "ZINCRBY swarmlab:writes $n $n" ;;
+                    postgres) echo "insert into swarmlab_writes values ($n) returning n;" ;;
                     *) printf '%s\n' "insert into swarmlab_writes values ($n);" "select $n;" ;;
                 esac || return
                 read -r -t "$seconds" -u "$idle"

@@ -28,7 +28,9 @@ final class DatabaseWriter: Sendable {
     private static let writesPerConnection = 20_000
 
     init(_ store: Survey.Store, in lab: Workspace, survey: Survey) {
-        (self.store, self.lab, timeout, pause) = (store, lab, survey.requestTimeout, survey.isEmulated ? 150 : 50)
+        (self.store, self.lab, timeout, pause) = (
+            store, lab, survey.requestTimeout, survey.isEmulated ? min(500, max(50, 40 * survey.stores.count)) : 50
+        )
     }
 
     /// True if the current task has acknowledged a write.

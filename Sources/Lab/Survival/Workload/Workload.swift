@@ -3,6 +3,12 @@ import LabFile
 
 /// The writers of a trial, and their verdict.
 struct Workload: Sendable {
+    struct Findings {
+        /// By the names of databases. The user's writes have an empty name.
+        var writes: [String: WriteCount] = [:]
+        var damages: [Damage] = []
+    }
+
     let databases: [DatabaseWriter]
     let user: UserWorkload
 
@@ -30,11 +36,13 @@ struct Workload: Sendable {
         }
     }
 
-    /// Reads all writes back, runs the user's check, and adds what they show to a result.
+    /// Reads all writes back, and runs the user's check.
     ///
-    /// - Parameter patience: the time for which a read that fails is repeated.
-    func judge(_ result: inout TrialResult, patience: Duration) async throws {
-        let down = result.damages.filter { $0.kind == .down }.map(\.service)
+    /// - Parameters:
+    ///   - down: the services that have not come back.
+    ///   - patience: the time for which a read that fails is repeated.
+    func judge(down: [String], patience: Duration) async throws -> Findings {
+        var result = Findings()
         let readers: [(service: String?, count: () async throws -> WriteCount)] =
             databases.map { ($0.store.service, $0.count) } + (user.writes ? [(nil, user.count)] : [])
         for (service, count) in readers where !down.contains(service ?? "") {
@@ -54,7 +62,7 @@ struct Workload: Sendable {
         if let complaint = try await user.check() {
             result.damages.append(Damage(kind: .failedCheck, service: "", text: "--after has failed: \(complaint)"))
         }
-        result.remarks += [user.remark].compactMap(\.self)
+        return result
     }
 
     private static func repeating(_ count: () async throws -> WriteCount, for time: Duration) async throws -> WriteCount {

@@ -1,3 +1,5 @@
+import LabCore
+
 /// The facts that a first deployment shows: which services keep running, how they can be asked, and where they keep data.
 struct Survey: Sendable {
     struct DataMount: Sendable, Equatable {
@@ -62,5 +64,28 @@ struct Survey: Sendable {
         let isRouted = TraefikRoute(labels: service.labels) != nil
         let own = probes.filter { $0.port.owner == service.fullName || isRouted && $0.service == service.name }
         return (isWebServer[service.name] ?? !own.isEmpty) && own.allSatisfy { $0.scheme != .tcp }
+    }
+}
+
+extension Survey {
+    /// Returns the probes with the ports that the swarm has chosen in another deployment.
+    func probes(in sample: SwarmSample) -> [Probe] {
+        let ports = ProbeSearch.ports(of: sample.services)
+        return probes.map { probe in
+            var probe = probe
+            if probe.port.isDynamic {
+                probe.port =
+                    ports.first { $0.isDynamic && $0.owner == probe.port.owner && $0.target == probe.port.target } ?? probe.port
+            }
+            return probe
+        }
+    }
+
+    /// Returns the probes that another release answers. It may lack a port or a page.
+    func answering(_ probes: [Probe], in sample: SwarmSample, at addresses: [String]) async throws -> [Probe] {
+        let (published, deadline) = (ProbeSearch.ports(of: sample.services).map(\.number), SuspendingClock.now + patience)
+        return try await probes.filter { published.contains($0.port.number) }.concurrentCompactMap {
+            try await $0.succeeds(addresses, timeout: requestTimeout, until: deadline) ? $0 : nil
+        }
     }
 }

@@ -31,7 +31,7 @@ package struct ExternalSupply: Sendable {
 
     /// - Parameters:
     ///   - files: values of the form `NAME=FILE`.
-    ///   - isComplete: true if nobody can add anything to the swarm. Other secrets then get random values.
+    ///   - isComplete: true if the user cannot add anything to the swarm. Other secrets then get random values.
     /// - Throws: ``LabError`` for a name that no stack has, a missing file, or a config that has no content.
     package init(for stacks: [Stack], files: [ExternalData.Kind: [String]], isComplete: Bool) throws {
         let wanted = stacks.flatMap(\.externalData)

@@ -26,7 +26,7 @@ struct OverrideCheck: Sendable {
         while !outcome.proofs.isEmpty {
             let remedies = Self.remedies(of: outcome.proofs)
             outcome.results = try await results(with: remedies, reusing: outcome.proofs)
-            // The override file lacks the changes that remove a key, and somebody may deploy it alone.
+            // The override file lacks the changes that remove a key, and the user may deploy it alone.
             let inFile = remedies.filter { !$0.override.removesKeys }
             var regression = try await firstRegression(in: &outcome.results, with: remedies)
             var suspects = remedies

@@ -13,7 +13,7 @@ struct Remedy: Sendable, Hashable {
     var override: StackOverride
     /// The label that one node needs for this change.
     var nodeLabel: String?
-    /// What the user has to do or to check before deploying the change.
+    /// The steps that the user has to take before deploying the change.
     private(set) var precautions: [String] = []
 
     /// Adds a precaution, which the override file shows above a key.

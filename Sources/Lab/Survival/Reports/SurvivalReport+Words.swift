@@ -94,7 +94,7 @@ extension SurvivalReport {
         return notes
     }
 
-    /// What the trials with all advice at once have shown; nil without advice.
+    /// The result of the trials with all advice at once; nil without advice.
     var adviceSummary: String? {
         guard !proofs.isEmpty else { return nil }
         guard !resultsWithAdvice.isEmpty else { return "The changes were not tried together, so they may do harm" }

@@ -80,7 +80,7 @@ class Writes:
             number += 1
             try:
                 result = _shell(f"export N={number}; {self._write}", WRITE_TIMEOUT) if isinstance(self._write, str) else self._write(number)
-            except Exception as error:  # a write that has failed may be stored or not
+            except Exception as error:  # noqa: BLE001 - a write that has failed may be stored or not
                 self._last_failure = str(error)
                 continue
             if result is False:

@@ -16,12 +16,14 @@ def test_a_stack_gets_the_advice_for_its_flaw_and_no_other(stack: str) -> None:
 
 def test_three_runs_agree_and_the_override_ends_all_advice() -> None:
     Path("compose.yaml").write_text((STACKS.parent / "shop" / "compose.yaml").read_text())
-    reports = [survive() for _ in range(3)]
+    # One advice rests on requests, and one on data. Four runs of all trials would take hours.
+    only = "--only=update:web,drain:db"
+    reports = [survive(only) for _ in range(3)]
     verdicts = [[(trial["id"], trial["verdict"]) for trial in report["trials"]] for report in reports]
     advice = [[(advice["line"], advice["change"]) for advice in report["advice"]] for report in reports]
     assert verdicts[0] == verdicts[1] == verdicts[2]
     assert advice[0] == advice[1] == advice[2] != []
-    cured = survive("survive.override.yaml")
+    cured = survive("survive.override.yaml", only)
     assert (cured["advice"], cured["exitStatus"]) == ([], 0)
 
 

@@ -114,6 +114,16 @@ import Testing
         let worst = TrialResult.worst(of: [good, bad, good])
         #expect(worst.hasFailed && worst.writes["web"] == .init(acknowledged: 25, lost: 2))
         #expect(worst.remarks == ["the worst of 3 runs, of which 1 failed"])
+        (bad.accepted, bad.damages) = (bad.damages, [])
+        #expect(TrialResult.worst(of: [good, bad]).accepted == bad.accepted)
+    }
+
+    @Test func `advice is only called harmless where both trials have a result`() throws {
+        var report = try failedReport(try Project(web: "init: true"))
+        report.resultsWithAdvice = report.results
+        #expect(report.adviceSummary?.contains("None is worse") == true)
+        report.results[0].error = "busy"
+        #expect(report.adviceSummary?.contains("may do harm in update:web") == true)
     }
 
     @Test func `the report says what was not tried, and why red bars are no failure`() throws {

@@ -6,7 +6,8 @@ services:
     volumes: [redis:/data]
   postgres:
     image: trial/postgres:15
-    command: -c synchronous_commit=off
+    # On an emulated machine, an acknowledgement may take longer to reach the host than the default delay of 200 ms.
+    command: -c synchronous_commit=off -c wal_writer_delay=10s
     environment: {POSTGRES_PASSWORD: example}
     volumes: [postgres:/var/lib/postgresql/data]
 volumes: {redis: {}, postgres: {}}

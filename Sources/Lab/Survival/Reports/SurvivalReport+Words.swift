@@ -98,7 +98,8 @@ extension SurvivalReport {
     var adviceSummary: String? {
         guard !proofs.isEmpty else { return nil }
         guard !resultsWithAdvice.isEmpty else { return "The changes were not tried together, so they may do harm" }
-        let open = resultsWithAdvice.filter { $0.error != nil }.map(\.trial.id)
+        // A trial needs both results to be compared.
+        let open = Set((results + resultsWithAdvice).filter { $0.error != nil }.map(\.trial.id)).sorted()
         let failed = resultsWithAdvice.filter { verdict(of: $0) == .failed }.map(\.trial.id)
         return "With all changes together: \(tally(of: resultsWithAdvice)). "
             + (open.isEmpty ? "None is worse than before" : "They may do harm in \(open.joined(separator: ", "))")

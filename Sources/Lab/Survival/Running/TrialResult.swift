@@ -70,6 +70,7 @@ struct TrialResult: Sendable {
         where !worst.damages.contains(where: { ($0.kind, $0.service) == (damage.kind, damage.service) }) {
             worst.damages.append(damage)
         }
+        if worst.accepted.isEmpty { worst.accepted = runs.first { !$0.accepted.isEmpty }?.accepted ?? [] }
         let done = runs.count { $0.error == nil }
         worst.remarks.append(
             "the worst of \(done.counted("run")), of which \(runs.count(where: \.hasFailed)) failed"

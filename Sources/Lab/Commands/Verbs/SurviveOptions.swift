@@ -124,10 +124,13 @@ struct SurviveOptions: ParsableArguments {
         return options
     }
 
-    /// Returns a command for the report, without the passwords of probes and the values of headers.
+    /// Returns a command for the report, without the passwords of probes, the values of headers, and the user's commands.
     func shown(_ arguments: [String]) -> String {
-        let words = arguments.map { word in
-            ProbeWish.withoutPassword(
+        let commands = ["--write", "--read", "--before", "--during", "--after"]
+        let words = zip([""] + arguments, arguments).map { previous, word in
+            if commands.contains(previous) { return "..." }
+            if let option = commands.first(where: { word.hasPrefix($0 + "=") }) { return option + "=..." }
+            return ProbeWish.withoutPassword(
                 header.first(where: word.hasSuffix).map { word.dropLast($0.count) + $0.prefix { $0 != ":" } + ": ..." } ?? word)
         }
         return ShellWord.quote(all: ["lab"] + words)

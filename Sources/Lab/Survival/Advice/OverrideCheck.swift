@@ -1,5 +1,6 @@
 import LabCompose
 import LabFile
+import MachineHost
 
 /// Runs all trials with all advice at once, and drops the advice that makes any of them worse.
 struct OverrideCheck: Sendable {
@@ -87,7 +88,7 @@ struct OverrideCheck: Sendable {
         let reordered = remedies.filter { $0.key.contains("_config.") || $0.change.contains("_config.") }.map(\.service)
         let trials = baseline.map(\.trial) + twins.map(\.trial).filter { $0.service.map(reordered.contains) == true }
         expect(trials.count { trial in !known.contains { $0.trial == trial } })
-        return try await trials.concurrentCompactMap { trial in
+        return try await mapConcurrently(trials) { trial in
             if let result = known.first(where: { $0.trial == trial }) { return result }
             return try await run(trial, StackOverride(remedies.map(\.override)))
         }

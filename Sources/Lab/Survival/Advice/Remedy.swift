@@ -79,7 +79,7 @@ struct Remedies {
 
     /// Keeps two tasks from having the same volume.
     var oneWriter: Remedy? {
-        let configs = ["update_config", "rollback_config"].filter { service.rollout($0).startsFirst }
+        let configs = service.configsThatStartFirst
         guard let first = configs.first else { return nil }
         return Remedy(
             service: service.name, key: "deploy.\(first).order",
@@ -192,7 +192,7 @@ struct Remedies {
         var settings: [String: ComposeValue] = ["deploy.placement.constraints": .list([.text("node.labels.\(label) == yes")])]
         var change = "constraints: [node.labels.\(label) == yes]"
         // On one node, a successor that starts first would be a second writer.
-        for config in ["update_config", "rollback_config"] where service.rollout(config).startsFirst {
+        for config in service.configsThatStartFirst {
             settings["deploy.\(config).order"] = .text("stop-first")
             change += ", \(config).order: stop-first"
         }
@@ -213,7 +213,7 @@ struct Remedies {
             ComposeValue.mapping(["type": .text("volume"), "source": .text($0), "target": .text($1)])
         }
         var settings: [String: ComposeValue] = ["volumes": .list(mounts)]
-        for config in ["update_config", "rollback_config"] where service.rollout(config).startsFirst {
+        for config in service.configsThatStartFirst {
             settings["deploy.\(config).order"] = .text("stop-first")
         }
         var override = StackOverride(service: service.name, settings)

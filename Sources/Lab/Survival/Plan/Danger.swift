@@ -32,7 +32,7 @@ struct Danger: Sendable, Equatable {
             return mount.holds(database.folder(of: service) ?? database.volume, of: database)
         }
         guard let source = mounts.first?.source else { return [] }
-        var dangers = ["update_config", "rollback_config"].filter { service.rollout($0).startsFirst }.map {
+        var dangers = service.configsThatStartFirst.map {
             Danger(
                 service: service.name, key: "deploy.\($0).order",
                 text: "starts its successor first, so two tasks write to \(source) at once: use \($0).order: stop-first",

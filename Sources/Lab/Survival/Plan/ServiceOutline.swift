@@ -100,6 +100,8 @@ struct ServiceOutline: Sendable {
         }
     }
 
+    var configsThatStartFirst: [String] { ["update_config", "rollback_config"].filter { rollout($0).startsFirst } }
+
     /// - Parameter key: `update_config` or `rollback_config`.
     func rollout(_ key: String) -> Rollout {
         let parallelism = number("deploy.\(key).parallelism") ?? 1

@@ -1,5 +1,6 @@
 import LabCore
 import LabFile
+import MachineHost
 import Processes
 
 /// Finds out which services each probe needs, by cutting one service after the other off from the network.
@@ -65,8 +66,8 @@ struct ProbeDependencies {
 
     private func answering(_ indices: [Int], of probes: [Probe], within time: Duration) async throws -> [Int] {
         let (deadline, addresses, timeout) = (SuspendingClock.now + time, addresses, timeout)
-        return try await indices.concurrentCompactMap {
+        return try await mapConcurrently(indices) {
             try await probes[$0].succeeds(addresses, timeout: timeout, until: deadline) ? $0 : nil
-        }
+        }.compactMap(\.self)
     }
 }

@@ -2,6 +2,7 @@ import DockerAPI
 import Foundation
 import LabCompose
 import LabFile
+import MachineHost
 
 /// Finds out how the services of a running stack can be asked: at their published ports, through Traefik, or as the user says.
 struct ProbeSearch: Sendable {
@@ -66,7 +67,7 @@ struct ProbeSearch: Sendable {
         var delay = SuspendingClock.now - start
         let wished = probes
         let searches = services.filter { service in !wished.contains { $0.service == service.name } }.flatMap(candidates)
-        let results = try await searches.concurrentCompactMap { try await first(of: $0) }
+        let results = try await mapConcurrently(searches) { try await first(of: $0) }.compactMap(\.self)
         var blindSpots: [BlindSpot] = []
         for result in results {
             switch result {

@@ -1,4 +1,5 @@
 import LabCore
+import MachineHost
 
 /// The facts that a first deployment shows: which services keep running, how they can be asked, and where they keep data.
 struct Survey: Sendable {
@@ -84,8 +85,8 @@ extension Survey {
     /// Returns the probes that another release answers. It may lack a port or a page.
     func answering(_ probes: [Probe], in sample: SwarmSample, at addresses: [String]) async throws -> [Probe] {
         let (published, deadline) = (ProbeSearch.ports(of: sample.services).map(\.number), SuspendingClock.now + patience)
-        return try await probes.filter { published.contains($0.port.number) }.concurrentCompactMap {
+        return try await mapConcurrently(probes.filter { published.contains($0.port.number) }) {
             try await $0.succeeds(addresses, timeout: requestTimeout, until: deadline) ? $0 : nil
-        }
+        }.compactMap(\.self)
     }
 }

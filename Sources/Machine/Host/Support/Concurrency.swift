@@ -15,16 +15,16 @@ package func forEachConcurrently<Element: Sendable>(
     }
 }
 
-/// Calls `body` for all elements at once, and returns the results in any order. An error cancels no other call: the first one is thrown
+/// Calls `body` for all elements at once, and returns the results in their order. An error cancels no other call: the first one is thrown
 /// when all have ended.
 @discardableResult
 package func mapConcurrently<Element: Sendable, Value: Sendable>(
     _ elements: [Element], _ body: @escaping @Sendable (Element) async throws -> Value
 ) async throws -> [Value] {
-    try await withThrowingTaskGroup(of: Value.self) { group in
-        for element in elements { group.addTask { try await body(element) } }
-        var results: [Result<Value, any Error>] = []
+    try await withThrowingTaskGroup(of: (index: Int, value: Value).self) { group in
+        for (index, element) in elements.enumerated() { group.addTask { (index, try await body(element)) } }
+        var results: [Result<(index: Int, value: Value), any Error>] = []
         while let result = await group.nextResult() { results.append(result) }
-        return try results.map { try $0.get() }
+        return try results.map { try $0.get() }.sorted { $0.index < $1.index }.map(\.value)
     }
 }

@@ -309,14 +309,15 @@ public actor Overlay: DataPlane {
     /// Retries for a few seconds, because containers that have just left may block the removal.
     private func removeEngineNetworks(where isChosen: (EngineNetworks.Summary) -> Bool) async {
         let end = ContinuousClock.now + .seconds(5)
-        while true {
+        for attempt in 1... {
             do {
                 for network in try await engine.swarmNetworks() where isChosen(network) {
                     try await engine.removeNetwork(network.id)
                 }
                 return
             } catch {
-                guard ContinuousClock.now < end else {
+                // On a busy node, one attempt can take all the time.
+                guard ContinuousClock.now < end || attempt < 5 else {
                     return logger.warning(
                         "cannot remove overlay networks from the engine", metadata: ["error": "\(error)"])
                 }

@@ -117,7 +117,7 @@ PACKAGES = $(abspath $(SCRATCH))/packages
 OPTIMIZED = $(abspath $(SCRATCH))/optimized
 SOFTWARE = $(abspath $(SWARMLAB_BUILD_CACHE))/software
 WITH_TESTED = env SWARMLAB_SWARMD=$(TESTED)/swarmd SWARM=$(TESTED)/swarm PACKAGES=$(PACKAGES) OPTIMIZED=$(OPTIMIZED) \
-	CLIENTS=$(abspath .build/client-tools/bin) SOFTWARE=$(SOFTWARE)
+	CLIENTS=$(abspath .build/client-tools/bin) RUNNERS=$(abspath .build/runner-tools/bin) SOFTWARE=$(SOFTWARE)
 # The filter as it was typed, for a shell.
 TYPED_FILTER = '$(subst ','\'',$(value FILTER))'
 RUN_TESTS = $(WITH_TESTED) SWARMLAB_PROGRAMS=$(BUILT) scripts/test/run --tier='$(TIER)' --filter=$(TYPED_FILTER) --slice='$(SLICE)' \
@@ -159,6 +159,9 @@ test-optimized-packages: test-optimized
 
 test-client-tools: test-build
 	@scripts/build/conda-tools client-tools docker-cli=29.5.2 docker-compose=5.5.1 traefik=3.7.1 prometheus=2.34.0 ansible=13.4.0 docker-py
+
+test-runner-tools: test-build
+	@scripts/build/conda-tools runner-tools go-nocgo=1.26 nodejs=26 molecule=25.12.0
 
 test-software-images: test-build
 	$(AS_ROOT) Tests/Software/images/build $(SOFTWARE)

@@ -1,5 +1,5 @@
 name: Run a Swarmlab lab
-description: Creates a Docker Swarm of light machines on the runner, runs a lab file or the trials of a stack on it, and uploads what explains a failure
+description: Creates a Docker Swarm on the runner, of virtual machines if KVM works, runs a lab file or the trials of a stack on it, and uploads what explains a failure
 inputs:
   lab:
     description: The lab file. Without it and without survive, the action only installs lab for later steps
@@ -12,6 +12,9 @@ inputs:
     default: ''
   each:
     description: Scripts to run after the steps of the lab, each from the same state, such as tests/*.sh
+    default: ''
+  command:
+    description: A shell command to run after the steps of the lab, such as go test ./...
     default: ''
   options:
     description: Further options of lab run or lab try, separated by spaces
@@ -42,7 +45,13 @@ runs:
         # socket's permissions, where the group would only count after another login.
         sudo usermod --append --groups libvirt "$(id -un)"
         sudo setfacl --modify "user:$(id -u):rw" /run/libvirt/libvirt-sock
-        echo "MACHINE_LIGHT=${MACHINE_LIGHT:-1}" >>"$GITHUB_ENV"
+        if [[ -n ${MACHINE_LIGHT:-} ]]; then
+          echo "Swarmlab follows MACHINE_LIGHT=$MACHINE_LIGHT"
+        else
+          kind=$(lab advise)
+          echo "Swarmlab uses $kind machines on this runner; MACHINE_LIGHT=0 chooses virtual ones, and 1 light ones"
+          echo "MACHINE_LIGHT=$([[ $kind == light ]] && echo 1 || echo 0)" >>"$GITHUB_ENV"
+        fi
     - name: Run the lab
       id: run
       if: inputs.lab != '' || inputs.survive != ''
@@ -52,6 +61,7 @@ runs:
         SURVIVE: ${{ inputs.survive }}
         FROM: ${{ inputs.from }}
         EACH: ${{ inputs.each }}
+        COMMAND: ${{ inputs.command }}
         OPTIONS: ${{ inputs.options }}
       run: |
         folder=$(mktemp -d "$RUNNER_TEMP/swarmlab.XXXXXX")
@@ -64,6 +74,7 @@ runs:
           exec lab try "${files[@]}" --survive --output "$folder" --junit "$folder/results.xml" --summary "$GITHUB_STEP_SUMMARY" "${options[@]}"
         fi
         [[ -z $EACH ]] || options+=(--each "$EACH")
+        [[ -z $COMMAND ]] || options+=(-- bash -e -o pipefail -c "$COMMAND")
         lab run "$LAB" --artifacts "$folder" --junit "$folder/results.xml" "${options[@]}"
     - name: Upload the results
       if: always() && steps.run.outputs.folder

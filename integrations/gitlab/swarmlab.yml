@@ -1,10 +1,10 @@
-# Runs a lab file on light machines, and keeps what explains a failure. For runners with the shell executor on Debian or Ubuntu, whose user
-# can use sudo without a password.
+# Runs a lab file, and keeps what explains a failure. For runners with the shell executor on Debian or Ubuntu, whose user can use sudo
+# without a password. The machines are virtual ones if KVM works, and light ones otherwise; MACHINE_LIGHT overrides that.
 #
 #   include: https://raw.githubusercontent.com/swarmlab/swarmlab/v0.1.0/integrations/gitlab/swarmlab.yml
 #   swarm:
 #     extends: .swarmlab
-#     variables: {LAB: cluster.yaml}
+#     variables: {LAB: cluster.yaml, LAB_OPTIONS: -- go test ./...}
 #   survival:
 #     extends: .swarmlab-survive
 #     variables: {STACK: compose.yaml}
@@ -13,7 +13,6 @@
     LAB: lab.yaml
     LAB_OPTIONS: ''
     SWARMLAB_VERSION: 0.1.0
-    MACHINE_LIGHT: '1'
     # Several jobs can use the same computer.
     LAB_INSTANCE: job-$CI_JOB_ID
   before_script:
@@ -29,6 +28,13 @@
         rm -r "$packages"
       fi
       id -Gn "$(id -un)" | grep -qw libvirt || sudo usermod --append --groups libvirt "$(id -un)"
+      if [ -n "${MACHINE_LIGHT:-}" ]; then
+        echo "Swarmlab follows MACHINE_LIGHT=$MACHINE_LIGHT"
+      else
+        kind=$(sudo --preserve-env --user "$(id -un)" lab advise)
+        echo "Swarmlab uses $kind machines on this runner; MACHINE_LIGHT=0 chooses virtual ones, and 1 light ones"
+        if [ "$kind" = light ]; then export MACHINE_LIGHT=1; else export MACHINE_LIGHT=0; fi
+      fi
   script:
     # The job's own login may be older than the membership in the group, and not every system has sg.
     - sudo --preserve-env --user "$(id -un)" env PATH="$PATH" lab run "$LAB" --artifacts swarmlab --junit swarmlab/results.xml $LAB_OPTIONS

@@ -42,8 +42,8 @@ public enum LabProgram {
     /// Runs a command and returns its exit status. Cancelling the task interrupts it.
     static func run(_ arguments: [String], in context: CommandContext) async -> Int32 {
         await CommandContext.$current.withValue(context) {
+            let words = withoutLeadingOptions(arguments)
             do {
-                let words = withoutLeadingOptions(arguments)
                 var command = try LabCommand.parseAsRoot(words)
                 if let verb = command as? any LabVerb {
                     var choice = HostChoice(verb, words)
@@ -61,7 +61,12 @@ public enum LabProgram {
                 }
                 return 0
             } catch {
-                return status(for: error)
+                let (status, message) = report(error)
+                if let message, OutputOptions.wantsJSON(words) {
+                    try? Terminal.print(
+                        json: ErrorReport(event: words[0] == "run" ? "error" : nil, error: message, exitStatus: status))
+                }
+                return status
             }
         }
     }
@@ -98,26 +103,28 @@ public enum LabProgram {
         return rest.prefix(1) + host + rest.dropFirst()
     }
 
-    /// Prints the error and returns the exit status for it.
-    private static func status(for error: any Error) -> Int32 {
+    /// Prints the error, and returns the exit status for it.
+    ///
+    /// - Returns: no message if the command has printed its result.
+    private static func report(_ error: any Error) -> (status: Int32, message: String?) {
         switch error {
-        case let code as ExitCode: return code.rawValue
+        case let code as ExitCode: return (code.rawValue, nil)
         case is CancellationError:
             Terminal.printError("interrupted")
-            return 130
+            return (130, "interrupted")
         case let invalid as InvalidLabFile:
             Terminal.write("\(invalid)\n".printable, to: .errors)
-            return 2
+            return (2, invalid.description)
         default:
             // ArgumentParser formats help requests and invalid arguments.
             let code = LabCommand.exitCode(for: error)
             if code == .success || code == .validationFailure {
                 let text = LabCommand.fullMessage(for: error)
                 if !text.isEmpty { Terminal.write(text + "\n", to: code == .success ? .output : .errors) }
-                return code.rawValue
+                return (code.rawValue, code == .success ? nil : LabCommand.message(for: error))
             }
             Terminal.printError("\(error)")
-            return 2
+            return ((error as? TestCommand.Unusable)?.exitStatus ?? 2, "\(error)")
         }
     }
 }
@@ -132,21 +139,23 @@ struct LabCommand: AsyncParsableCommand {
               lab run tutorial-3-nodes    Watch the first tutorial run on three machines.
               lab try compose.yaml        Check that your stack starts on a swarm.
 
-            Most commands take a lab: the path of its file, or its name while it is up. The default is lab.yaml in the current \
-            directory, or the only *.lab.yaml file there.
+            Most commands take a lab: the path of its file, or its name while it is up. The default is the lab that $LAB names, \
+            if it is up; otherwise lab.yaml in the current directory, or the only *.lab.yaml file there.
             """,
         version: Swarmlab.version,
         groupedSubcommands: [
             CommandGroup(name: "Learning", subcommands: [Learn.self, Open.self, ClassCommand.self]),
             CommandGroup(
                 name: "Testing",
-                subcommands: [Try.self, Run.self, Deploy.self, Wait.self, Load.self, WriteEvidence.self, ListDifferences.self]),
+                subcommands: [
+                    Try.self, Run.self, Reset.self, Deploy.self, Wait.self, Load.self, WriteEvidence.self, ListDifferences.self,
+                ]),
             CommandGroup(
                 name: "Lifecycle",
                 subcommands: [
                     Up.self, Down.self, Status.self, List.self, Suspend.self, Resume.self, Promote.self, Demote.self,
                     Validate.self,
-                    Pull.self, HostCommand.self,
+                    Pull.self, HostCommand.self, Advise.self,
                 ]),
             CommandGroup(
                 name: "Fault and checkpoint",

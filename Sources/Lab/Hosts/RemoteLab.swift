@@ -43,7 +43,7 @@ public struct RemoteLab: Sendable {
     private static let variables = [
         "MACHINE_LIGHT", "MACHINE_FAITHFUL", "MACHINE_ORCHESTRATOR", "LAB_INSTANCE", "NO_COLOR", "LANG", "LC_ALL", "LC_MESSAGES",
         "LANGUAGE",
-        "GITHUB_ACTIONS",
+        "GITHUB_ACTIONS", "LAB_TEST_ORCHESTRATOR",
     ]
 
     /// A command on the host, and what it needs to be interrupted.

@@ -44,6 +44,9 @@ package struct SurvivalRun: Sendable {
         async throws
     {
         let start = Date()
+        if let note = labs.orchestrator?.timingNote(isFaithful: labs.isFaithful ?? true, isLight: labs.isLight) {
+            labs.events(.note(note))
+        }
         for danger in Danger.all(in: stack) { labs.events(.note("Danger: \(danger.line(in: stack))")) }
         for note in options.supply.notes { labs.events(.note(note)) }
         var all = labs

@@ -36,6 +36,18 @@ import Testing
         for file in ["server.pem", "cert.pem"] { #expect(try await verify(folder, ["-x509_strict"], file: file), "\(file)") }
     }
 
+    @Test(arguments: [KeyAlgorithm.rsa, .ecdsa])
+    func `strict clients accept an ECDSA server certificate of either kind of CA`(algorithm: KeyAlgorithm) async throws {
+        let folder = try TemporaryFolder()
+        // As it is read from the store.
+        let authority = try CertificateAuthority(CertificateAuthority.create(organization: "me", algorithm: algorithm).pair)
+        try write(authority, in: folder)
+        let server = try authority.makeServerPair(organization: "me.n1", names: ["n1"], algorithm: .ecdsa)
+        try server.certificate.write(to: folder.url.appending(path: "server.pem"), atomically: true, encoding: .utf8)
+        #expect(try await verify(folder, ["-x509_strict", "-purpose", "sslserver", "-verify_hostname", "n1"]))
+        #expect(try await verify(folder, ["-x509_strict", "-purpose", "sslclient"], file: "cert.pem"))
+    }
+
     @Test func `the CA of a former docker-machine keeps its key and gets an identifier`() async throws {
         let folder = try TemporaryFolder()
         let files = CertificateFiles(store: MachineStore(root: folder.url))

@@ -63,7 +63,7 @@ import Testing
     }
 
     /// A client whose machine has a shared connection.
-    private func connectedClient(_ script: String) async throws -> (client: SSHClient, socket: String) {
+    private func connectedClient(_ script: String) async throws -> SSHClient {
         var client = try await client(script)
         client.sharesConnection = true
         let machine = folder.url.appending(path: "n1")
@@ -71,21 +71,20 @@ import Testing
         try FileManager.default.createDirectory(at: machine, withIntermediateDirectories: true)
         let socket = machine.appending(path: "ssh")
         try Data().write(to: socket)
-        return (client, socket.path)
+        return client
     }
 
-    @Test func `commands share a connection`() async throws {
-        let (client, _) = try await connectedClient(
-            "case \"$*\" in *ProxyCommand=false*) exit 0;; *ControlMaster=auto*) echo half; exit 255;; esac")
+    @Test func `a command on the shared connection needs one call`() async throws {
+        let client = try await connectedClient("case \"$*\" in *ControlMaster=auto*) echo half; exit 255;; esac")
         #expect(try await client.run("x") == CommandResult(status: 255, standardOutput: Data("half\n".utf8)))
-        #expect(calls == 2, "a command that may have started is not repeated")
+        #expect(calls == 1, "a command that may have started is not repeated")
     }
 
-    @Test func `a broken shared connection is replaced`() async throws {
-        let (client, socket) = try await connectedClient(
-            "case \"$*\" in *ProxyCommand=false*) exit 255;; *'-O stop'*) exit 0;; esac; echo in; exit 0")
+    @Test func `a login that replaces a broken shared connection is repeated`() async throws {
+        let client = try await connectedClient(
+            "[ $call = 1 ] || { echo in; exit 0; }; echo 'ssh: connect to host: Connection refused' > \"$log\"; exit 255")
         #expect(try await client.run("x").text == "in\n")
-        #expect(calls == 3 && !FileManager.default.fileExists(atPath: socket))
+        #expect(calls == 2)
     }
 
     @Test(arguments: [

@@ -187,5 +187,5 @@ struct AdviseClass: AsyncParsableCommand {
 
     @OptionGroup var options: LabOptions
 
-    func run() async throws { Terminal.print(try await options.fleet().shouldBeLight() ? "light" : "virtual") }
+    func run() async throws { try await Advise.print(for: options) }
 }

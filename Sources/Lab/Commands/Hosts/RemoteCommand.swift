@@ -33,6 +33,8 @@ struct RemoteCommand {
                 of: options.store.folder.deletingLastPathComponent(), environment: CommandContext.current.environment)
         }
         switch use.relay {
+        case .environment where OutputOptions.wantsJSON(words):
+            return try await RemoteEnvironment(connection, options).print(json: try await output())
         case .environment: return try await RemoteEnvironment(connection, options).print(try await output())
         case .sshConfiguration:
             Terminal.print(try await RemoteEnvironment(connection, options).sshConfiguration(try await output()))
@@ -106,7 +108,10 @@ struct RemoteCommand {
         let call = try await prepare(words)
         let result = try await connection.command(call.script).run()
         Terminal.write(result.errorText, to: .errors)
-        guard result.succeeded else { throw ExitCode(try explained(result.status)) }
+        guard result.succeeded else {
+            if OutputOptions.wantsJSON(words) { Terminal.write(result.text, to: .output) }
+            throw ExitCode(try explained(result.status))
+        }
         return result.text
     }
 

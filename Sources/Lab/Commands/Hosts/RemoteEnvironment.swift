@@ -19,11 +19,9 @@ struct RemoteEnvironment {
         var lines: [String] = []
         for line in text.split(separator: "\n").map(String.init) {
             if let match = line.wholeMatch(of: /export DOCKER_HOST="tcp:\/\/([0-9A-Fa-f.:\[\]]+):([0-9]+)"/) {
-                let address = "\(match.1):\(match.2)"
-                let port = try await connection.forward(preferred: Self.port(for: "\(connection.host) \(address)"), to: address)
-                lines.append("export DOCKER_HOST=\"tcp://localhost:\(port)\"")
+                lines.append("export DOCKER_HOST=\"\(try await forward("\(match.1):\(match.2)"))\"")
             } else if let match = line.wholeMatch(of: /export DOCKER_CERT_PATH="([^"`$\\]+)"/) {
-                let folder = try await copy(["ca.pem", "cert.pem", "key.pem"], of: String(match.1))
+                let folder = try await copy(Self.certificates, of: String(match.1))
                 lines.append("export DOCKER_CERT_PATH=\"\(folder.path)\"")
             } else if !line.hasPrefix("#"), !line.lowercased().hasPrefix("export no_proxy=") {
                 lines.append(line)
@@ -32,6 +30,28 @@ struct RemoteEnvironment {
         lines.forEach { Terminal.print($0) }
         Terminal.print("# Run this command to configure your shell: \n# eval $(lab --host \(connection.host) env)")
         return 0
+    }
+
+    /// Prints the output of `lab env --format json` with an address and files of this computer.
+    func print(json text: String) async throws -> Int32 {
+        let values = try JSONDecoder().decode([String: String].self, from: Data(text.utf8))
+        guard let match = values["DOCKER_HOST"]?.wholeMatch(of: /tcp:\/\/([0-9A-Fa-f.:\[\]]+:[0-9]+)/),
+            let folder = values["DOCKER_CERT_PATH"]
+        else {
+            throw LabError("\(connection.host) has not sent the address of an engine; update it: lab host add \(connection.host)")
+        }
+        try Terminal.print(json: [
+            "DOCKER_TLS_VERIFY": "1", "DOCKER_MACHINE_NAME": values["DOCKER_MACHINE_NAME"] ?? "",
+            "DOCKER_HOST": await forward(String(match.1)), "DOCKER_CERT_PATH": await copy(Self.certificates, of: folder).path,
+        ])
+        return 0
+    }
+
+    private static let certificates = ["ca.pem", "cert.pem", "key.pem"]
+
+    /// Returns the URL on this computer that leads to an engine there.
+    private func forward(_ address: String) async throws -> String {
+        "tcp://localhost:\(try await connection.forward(preferred: Self.port(for: "\(connection.host) \(address)"), to: address))"
     }
 
     /// Returns the output of `lab ssh-config` for this computer.

@@ -79,7 +79,24 @@ struct LabOptions: ParsableArguments {
 
     func find(_ lab: String?) throws -> LabLocator.Found {
         let here = URL(filePath: FileManager.default.currentDirectoryPath, directoryHint: .isDirectory)
-        return try LabLocator(directory: here, store: store).find(lab)
+        return try LabLocator(directory: here, store: store).find(lab ?? defaultLab)
+    }
+
+    /// The lab that `LAB` names, if it is up. CI jobs use the same variable for other things.
+    var defaultLab: String? { CommandContext.current.environment["LAB"].flatMap { try? store.load($0)?.name } }
+
+    /// Returns the run of a lab if this program is part of its command.
+    func enclosingRun(of lab: String) -> CommandRun? {
+        store.enclosingRun(of: lab, environment: CommandContext.current.environment)
+    }
+
+    /// Locks a lab for a command that may also be called within `lab run`.
+    func lock(_ lab: String) throws -> LabLock { try enclosingRun(of: lab) == nil ? store.lock(lab) : store.lockWithinRun(lab) }
+
+    /// - Throws: ``LabError`` if this program is part of the command of the lab's run.
+    func refuseWithinRun(of lab: String, _ verb: String) throws {
+        guard enclosingRun(of: lab) != nil else { return }
+        throw LabError("lab \(verb) cannot use lab \"\(lab)\" within its lab run; lab reset returns to the state after the steps")
     }
 
     func workspace(
@@ -96,10 +113,13 @@ struct LabOptions: ParsableArguments {
                 "lab \"\(found.topology.name)\" is up with seed \(other); take it down first (\(store.command("down", found.topology.name)))"
             )
         }
-        return try Workspace(
+        var workspace = try Workspace(
             found, fleet: await fleet(), store: store, orchestrator: orchestrator, isLight: isLight, isFaithful: isFaithful,
             engine: engine, seed: seed,
             events: events)
+        // If the run is killed, the next one has to remove the lab.
+        if enclosingRun(of: workspace.name) != nil { workspace.isTemporary = try store.loadUp(workspace.name).isTemporary }
+        return workspace
     }
 
     /// Splits `[LAB] REST…`: the first name is the lab if there are more than `least` names.

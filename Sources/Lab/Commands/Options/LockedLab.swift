@@ -11,11 +11,13 @@ struct RecoveryOptions: ParsableArguments {
 
 extension LabOptions {
     /// Runs `body` with the lab locked and its progress shown, then prints the line that `body` returns.
-    func withLockedLab(_ lab: String?, _ body: (Workspace) async throws -> String) async throws {
+    @discardableResult
+    func withLockedLab(_ lab: String?, _ body: (Workspace) async throws -> String) async throws -> LabReport {
         try await withLockedLab(lab, up: nil) { workspace, progress in
             let line = try await body(workspace)
             progress.finish()
             Terminal.print(line)
+            return LabReport(lab: workspace.name)
         }
     }
 
@@ -35,7 +37,7 @@ extension LabOptions {
             lab, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false, isFaithful: up?.isFaithful, engine: up?.engine(),
             seed: up?.seed
         ) { progress($0) }
-        let lock = try store.lock(workspace.name)
+        let lock = try lock(workspace.name)
         defer { lock.release() }
         return try await body(workspace, progress)
     }

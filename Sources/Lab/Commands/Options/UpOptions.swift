@@ -74,8 +74,21 @@ struct UpOptions: ParsableArguments {
     var isLight: Bool { light || LightMachines.areWanted(in: ProcessInfo.processInfo.environment) == true }
 
     /// Nil if the lab decides. The variable can only turn it on, because labs set it for their steps in any case.
-    var isFaithful: Bool? {
-        faithful ?? (ProcessInfo.processInfo.environment["MACHINE_FAITHFUL"].flatMap(GoLiteral.bool) == true ? true : nil)
+    var isFaithful: Bool? { faithful ?? (Self.wantsFaithfulSwarms ? true : nil) }
+
+    static var wantsFaithfulSwarms: Bool {
+        ProcessInfo.processInfo.environment["MACHINE_FAITHFUL"].flatMap(GoLiteral.bool) == true
+    }
+
+    /// Returns the orchestrator of `LAB_TEST_ORCHESTRATOR`, for tests whose options and lab file name none.
+    static func testOrchestrator() throws -> Orchestrator? {
+        let text = CommandContext.current.environment["LAB_TEST_ORCHESTRATOR", default: ""].trimmingCharacters(
+            in: .whitespacesAndNewlines)
+        guard !text.isEmpty else { return nil }
+        guard let orchestrator = Orchestrator(rawValue: text.lowercased()) else {
+            throw ValidationError("LAB_TEST_ORCHESTRATOR is \"\(text)\"; use engine for Docker's Swarm mode, or swarmd")
+        }
+        return orchestrator
     }
 
     var lab: LabUp.Options {

@@ -132,7 +132,9 @@ final class ProgressPrinter: Sendable {
         }
     }
 
-    private func place(_ result: StepResult) -> String { result.script?.shownPath ?? "\(file):\(result.line)" }
+    private func place(_ result: StepResult) -> String {
+        result.script?.shownPath ?? (result.line > 0 ? "\(file):\(result.line)" : "")
+    }
 
     private func evidence(_ result: StepResult) -> [String] {
         let command = result.command.isEmpty ? [] : indented(result.command, with: "$ ", then: "> ")

@@ -1,7 +1,32 @@
+import ArgumentParser
 import LabCore
 import MachineModel
 
+/// A service in the JSON of `lab wait` and `lab deploy`.
+struct ServiceReport: Report {
+    let service: String
+    let ready: Bool
+    let running: Int
+    let wanted: Int
+    let ports: [Int]
+    let reason: String?
+    let output: [String]?
+
+    var exitStatus: Int32 { ready ? 0 : 1 }
+}
+
 extension StackStatus {
+    /// - Throws: exit status 1 without any service.
+    func reports() throws -> [ServiceReport] {
+        guard !services.isEmpty else { throw ExitCode(1) }
+        return services.map {
+            ServiceReport(
+                service: $0.name, ready: $0.isComplete, running: $0.running, wanted: $0.wanted, ports: $0.ports,
+                reason: $0.reason,
+                output: $0.output.isEmpty ? nil : $0.output)
+        }
+    }
+
     /// Prints a line for each service, and the reasons of those that do not run.
     func print(in lab: Workspace, to stream: CommandContext.Stream = .output) async throws {
         let address = try await lab.machines().compactMap(\.address).first ?? ""

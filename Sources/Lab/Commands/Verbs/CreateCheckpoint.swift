@@ -2,7 +2,7 @@ import ArgumentParser
 import LabCore
 import LabFile
 
-struct CreateCheckpoint: LabVerb {
+struct CreateCheckpoint: ReportingVerb {
     static let configuration = CommandConfiguration(
         commandName: "checkpoint", abstract: "Save the state of all machines of a lab under a name.",
         usage: "lab checkpoint [<lab>] <name> [--replace] [--when-idle] [--with-memory]",
@@ -11,6 +11,7 @@ struct CreateCheckpoint: LabVerb {
     )
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
 
     @Flag(help: "Replace an existing checkpoint with the same name.")
     var replace = false
@@ -30,13 +31,13 @@ struct CreateCheckpoint: LabVerb {
 
     func validate() throws { _ = try LabOptions.splitCheckpoint(names, command: "checkpoint") }
 
-    func run() async throws {
+    func perform() async throws -> LabReport {
         let (lab, name) = try LabOptions.splitCheckpoint(names, command: "checkpoint")
         if lab == nil, try options.store.load(name) != nil {
             // A single name that is a lab: the checkpoint's name was forgotten.
             throw ValidationError("\"\(name)\" is a lab; name the checkpoint, too: lab checkpoint \(name) <name>")
         }
-        try await options.withLockedLab(lab) { workspace in
+        return try await options.withLockedLab(lab) { workspace in
             guard !withMemory || !workspace.topology.isLight else {
                 throw LabError(
                     "the memory of light machines cannot be saved: leave --with-memory out, or create the lab without --light")

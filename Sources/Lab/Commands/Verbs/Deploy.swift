@@ -4,7 +4,7 @@ import LabCompose
 import LabCore
 import LabFile
 
-struct Deploy: LabVerb {
+struct Deploy: ReportingVerb {
     static let configuration = CommandConfiguration(
         abstract: "Deploy a Compose file on a lab that is up, as lab try does, and wait until every service runs.",
         discussion: """
@@ -12,6 +12,7 @@ struct Deploy: LabVerb {
             """)
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
 
     @Option(
         name: [.customShort("c"), .customLong("compose-file")],
@@ -30,7 +31,7 @@ struct Deploy: LabVerb {
 
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: files, writes: [], relay: .output) }
 
-    func run() async throws {
+    func perform() async throws -> [ServiceReport] {
         let progress = ProgressPrinter(file: "")
         defer { progress.finish() }
         let lab = try await options.workspace(lab) { progress($0) }
@@ -40,6 +41,6 @@ struct Deploy: LabVerb {
         let status = try await StackDeployment(lab, stack: stack, timeout: timeout?.duration ?? .seconds(300)).run()
         progress.finish()
         try await status.print(in: lab)
-        if !status.isComplete { throw ExitCode(1) }
+        return try status.reports()
     }
 }

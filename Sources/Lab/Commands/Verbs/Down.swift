@@ -1,10 +1,11 @@
 import ArgumentParser
 import LabCore
 
-struct Down: LabVerb {
+struct Down: ReportingVerb {
     static let configuration = CommandConfiguration(abstract: "Remove a lab: its machines, checkpoints and state.")
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
 
     @Option(help: "Number of machines to remove in parallel.")
     var parallel = 4
@@ -14,19 +15,24 @@ struct Down: LabVerb {
 
     var remote: RemoteUse { .init(lab: lab, placement: .removing, reads: [], writes: [], relay: .output) }
 
-    func run() async throws {
+    func perform() async throws -> LabReport {
         defer { options.removeUnusedInstance() }
         let name = try self.name()
+        try options.refuseWithinRun(of: name, "down")
         let progress = ProgressPrinter(file: name)
         defer { progress.finish() }
         let lock = try options.store.lock(name)
         defer { lock.release() }
-        guard try options.store.load(name) != nil else { return Terminal.print("Lab \"\(name)\" is not up") }
+        guard try options.store.load(name) != nil else {
+            Terminal.print("Lab \"\(name)\" is not up")
+            return LabReport(lab: name)
+        }
         let removed = try await LabDown(
             name, fleet: try await options.fleet(), store: options.store, parallel: parallel, events: { progress($0) }
         ).run()
         progress.finish()
         Terminal.print("Lab \"\(name)\" is down" + (removed.isEmpty ? "" : ": removed \(removed.joined(separator: ", "))"))
+        return LabReport(lab: name)
     }
 
     /// The lab's name. A lab that is up can be named even if its file is no longer readable.

@@ -9,6 +9,7 @@ struct Env: LabVerb {
         usage: "eval $(lab env [<lab>])")
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
 
     @Option(help: ArgumentHelp("Use this machine instead of the first manager.", valueName: "machine"))
     var on: String?
@@ -23,13 +24,14 @@ struct Env: LabVerb {
         let name = try await machine(workspace)
         try workspace.checkAwake(try await workspace.machines().filter { $0.name == name })
         let values = try await workspace.fleet.environment(of: name)
+        let exceptions = Self.proxyExceptions(
+            for: await workspace.fleet.directAddresses(), in: ProcessInfo.processInfo.environment)
+        guard output.format == .text else { return try Terminal.print(json: values.merging(exceptions.map { ($0, $1) }) { $1 }) }
         // The order and the quotes of docker-machine.
         for key in ["DOCKER_TLS_VERIFY", "DOCKER_HOST", "DOCKER_CERT_PATH", "DOCKER_MACHINE_NAME"] {
             guard let value = values[key] else { continue }
             Terminal.print("export \(key)=\"\(Self.escaped(value))\"")
         }
-        let exceptions = Self.proxyExceptions(
-            for: await workspace.fleet.directAddresses(), in: ProcessInfo.processInfo.environment)
         exceptions.forEach { Terminal.print("export \($0.name)=\"\(Self.escaped($0.value))\"") }
         Terminal.print(
             "# Run this command to configure your shell: \n# eval $(lab env \(workspace.name)\(on.map { " --on \($0)" } ?? ""))")

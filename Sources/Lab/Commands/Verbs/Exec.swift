@@ -12,6 +12,7 @@ struct Exec: LabVerb {
     )
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
 
     @Option(
         help: ArgumentHelp("all, managers, workers, or names separated by commas; * and ? are wildcards.", valueName: "machines"))
@@ -37,21 +38,33 @@ struct Exec: LabVerb {
         let machines = try await Self.select(on, workspace)
         let fanOut = FanOut(
             workspace.fleet, timeout: timeout?.duration ?? .seconds(3600), line: Terminal.linePrinter(for: machines))
-        let worst = try await fanOut.run(command.joined(separator: " "), on: machines)
+        let worst: Int32
+        if output.format == .json {
+            let answers = try await fanOut.answers(to: command.joined(separator: " "), on: machines)
+            try Terminal.print(json: answers)
+            worst = answers.map(\.exit).max() ?? 0
+        } else {
+            worst = try await fanOut.run(command.joined(separator: " "), on: machines)
+        }
         if worst != 0 { throw ExitCode(worst) }
     }
 
-    /// Selects machines that exist. The roles `managers` and `workers` refer to the current swarm, not to the lab file.
-    static func select(_ selection: String, _ workspace: Workspace) async throws -> [String] {
+    /// Selects machines that exist, and those that are named. The roles `managers` and `workers` refer to the current swarm, not to the lab file.
+    static func select(_ text: String, _ workspace: Workspace) async throws -> [String] {
+        let selection = MachineSelection(text)
         var roles: [String: TopologyMachine.Role] = [:]
-        if selection.contains("manager") || selection.contains("worker") {
+        if selection.namesRoles {
             for machine in try await LabSnapshot.capture(workspace).machines { roles[machine.name] = machine.node?.role }
         }
-        let wanted = try MachineSelection(selection).machines(of: workspace.topology, roles: roles)
+        let wanted = try selection.machines(of: workspace.topology, roles: roles)
         let machines = try await workspace.machines()
         try workspace.checkAwake(machines)
         let present = Set(machines.map(\.name))
         guard !present.isEmpty else { throw workspace.store.notUp(workspace.name) }
-        return wanted.filter(present.contains)
+        let selected = wanted.filter { present.contains($0) || selection.names($0) }
+        guard !selected.isEmpty else {
+            throw LabError("none of the machines \(wanted.joined(separator: ", ")) exists; see \(workspace.command("status"))")
+        }
+        return selected
     }
 }

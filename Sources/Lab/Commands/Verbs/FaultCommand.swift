@@ -1,7 +1,7 @@
 import ArgumentParser
 import LabFile
 
-struct FaultCommand: LabVerb {
+struct FaultCommand: ReportingVerb {
     static let configuration = CommandConfiguration(
         commandName: "fault", abstract: "Inject a fault into machines, connections, processes, disks or clocks.",
         usage: Fault.Verb.allCases.map {
@@ -17,6 +17,7 @@ struct FaultCommand: LabVerb {
             """)
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
 
     @OptionGroup var settings: FaultOptions
 
@@ -30,7 +31,7 @@ struct FaultCommand: LabVerb {
 
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
 
-    func run() async throws {
+    func perform() async throws -> LabReport {
         let (rest, values) = (words.dropFirst(lab == nil ? 0 : 1), settings.values)
         guard let verb = rest.first.flatMap(Fault.Verb.init) else {
             throw ValidationError("Name a fault: \(Fault.Verb.allCases.map(\.rawValue).joined(separator: ", "))")
@@ -46,9 +47,9 @@ struct FaultCommand: LabVerb {
         fault.machines = try names.isEmpty ? [] : MachineSelection(names).machines(of: lab.topology)
         fault.others = try (values[.from] ?? values[.to]).map { try MachineSelection($0).machines(of: lab.topology) } ?? []
         try await fault.apply(to: lab)
-        guard verb.lasts else { return }
         let end = verb == .cut ? "The connections return" : "The fault ends"
-        Terminal.print("\(end) after \(fault.time.brief), or with: \(lab.command("heal"))")
+        if verb.lasts { Terminal.print("\(end) after \(fault.time.brief), or with: \(lab.command("heal"))") }
+        return LabReport(lab: lab.name)
     }
 }
 

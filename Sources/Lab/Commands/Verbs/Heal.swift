@@ -2,11 +2,20 @@ import ArgumentParser
 import LabCore
 import LabFile
 
-struct Heal: LabVerb {
+struct Heal: ReportingVerb {
+    struct Result: Report {
+        let lab: String
+        /// Only with `--check`.
+        let wasActive: Bool?
+
+        var exitStatus: Int32 { wasActive == false ? 1 : 0 }
+    }
+
     static let configuration = CommandConfiguration(
         abstract: "End the active faults.", discussion: "Machines that are off stay off: lab fault start starts them.")
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
 
     @Option(help: ArgumentHelp("End only the faults of these machines, separated by commas.", valueName: "machines"))
     var on: String?
@@ -22,14 +31,13 @@ struct Heal: LabVerb {
 
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
 
-    func run() async throws {
+    func perform() async throws -> Result {
         let lab = try await options.workspace(lab)
         var fault = try Fault(.heal, on.map { try MachineSelection($0).machines(of: lab.topology) } ?? [])
         fault.name = name
         let isMissing = try check && !FaultList(lab).hasFault(on: fault.machines, named: name)
         try await fault.apply(to: lab)
-        guard isMissing else { return }
-        Terminal.printError("no such fault was in force any more")
-        throw ExitCode(1)
+        if isMissing { Terminal.printError("no such fault was in force any more") }
+        return Result(lab: lab.name, wasActive: check ? !isMissing : nil)
     }
 }

@@ -3,6 +3,19 @@ import Foundation
 import LabCore
 
 struct List: LabVerb {
+    private struct Entry: Encodable {
+        let name, state, orchestrator, file: String
+        let running, machines: Int?
+        let instance, host: String?
+
+        /// - Parameter row: a row of the table, which is all that other hosts send.
+        init(_ row: [String]) {
+            let counts = row[1].split(separator: "/").compactMap { Int($0) }
+            (name, running, machines, state, orchestrator, file) = (row[0], counts.first, counts.last, row[2], row[3], row[5])
+            (instance, host) = (row[6].isEmpty ? nil : row[6], row[7].isEmpty ? nil : row[7])
+        }
+    }
+
     static let configuration = CommandConfiguration(
         commandName: "ls", abstract: "List the labs that are up, on this host and on remote hosts.",
         discussion: "lab up starts a lab that is stopped, for example after a reboot of the host.")
@@ -12,12 +25,15 @@ struct List: LabVerb {
     @Flag(name: [.short, .long], help: "Print only the names.")
     var quiet = false
 
+    @Option(help: "Output format: table or json.")
+    var format = Status.Format.table
+
     var remote: RemoteUse { .init(lab: nil, placement: .here, reads: [], writes: [], relay: .output) }
 
     func run() async throws {
         let others = try await RemoteLabList.gather(options)
         defer { others.errors.forEach { Terminal.printError($0) } }
-        if quiet {
+        if quiet, format == .table {
             options.store.labs().forEach { Terminal.print($0.name) }
             others.rows.forEach { Terminal.print($0[0]) }
             return
@@ -29,6 +45,7 @@ struct List: LabVerb {
             rows += labs.map { Self.row($0, present.filter($0.has), instance: store.instanceName) }
         }
         rows = rows.map { $0 + [""] } + others.rows
+        guard format == .table else { return try Terminal.print(json: rows.map(Entry.init)) }
         var table = [RemoteLabList.headings] + rows
         // Few people use instances, or other computers.
         for column in [7, 6] where rows.allSatisfy({ $0[column].isEmpty }) {

@@ -25,7 +25,7 @@ struct ListCheckpoints: LabVerb {
         guard remove.isEmpty else { return try await removeAll() }
         let workspace = try await options.workspace(lab)
         // Cleans up after interrupted commands, unless another command is running.
-        if let lock = try? options.store.lock(workspace.name) {
+        if let lock = try? options.lock(workspace.name) {
             defer { lock.release() }
             try await LabCheckpoints(workspace).removeIncomplete()
         }

@@ -3,7 +3,11 @@ import Foundation
 import LabCore
 import LabFile
 
-struct Load: LabVerb {
+struct Load: ReportingVerb {
+    struct Result: Report {
+        let images: [String]
+    }
+
     static let configuration = CommandConfiguration(
         abstract: "Make images of this host available to the machines.",
         discussion: """
@@ -13,6 +17,7 @@ struct Load: LabVerb {
             """)
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
 
     @Option(help: ArgumentHelp("Load the images only for this lab, which is up.", valueName: "lab"))
     var lab: String?
@@ -35,10 +40,21 @@ struct Load: LabVerb {
         guard list == images.isEmpty, !(list && remove) else { throw ValidationError("Name images, or use --list alone") }
     }
 
-    func run() async throws {
-        if list { return Terminal.print(Terminal.table([["IMAGE", "ID", "LOADED", "FOR"]] + rows)) }
-        let owners = try lab.map { [try options.find($0).topology.name] } ?? labsOfInstance
-        if remove { return try forget(in: owners) }
+    func perform() async throws -> Result {
+        if list {
+            let rows = rows
+            Terminal.print(Terminal.table([["IMAGE", "ID", "LOADED", "FOR"]] + rows))
+            return Result(images: rows.map { $0[0] })
+        }
+        let owners = try (lab ?? labOfRun).map { [try options.find($0).topology.name] } ?? labsOfInstance
+        if remove { try forget(in: owners) } else { try await load(for: owners) }
+        return Result(images: images)
+    }
+
+    /// The images of a test belong to its lab.
+    private var labOfRun: String? { options.defaultLab.flatMap { options.enclosingRun(of: $0) == nil ? nil : $0 } }
+
+    private func load(for owners: [String]) async throws {
         let found = try await LocalImage.find(images, in: URL(filePath: FileManager.default.currentDirectoryPath))
         let progress = ProgressPrinter(file: "")
         defer { progress.finish() }

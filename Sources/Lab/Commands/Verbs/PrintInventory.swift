@@ -19,15 +19,9 @@ struct PrintInventory: LabVerb {
 
     func run() async throws {
         let workspace = try await options.workspace(lab)
-        let machines = try await LabSnapshot.capture(workspace).machines.filter { $0.machine?.state == .running }
-        guard !machines.isEmpty else {
+        let inventory = try await AnsibleInventory(of: workspace)
+        guard !inventory.isEmpty else {
             throw LabError("no machine of lab \"\(workspace.name)\" is running: \(workspace.command("up"))")
-        }
-        var inventory = AnsibleInventory()
-        for machine in machines {
-            inventory.add(
-                machine.name, role: machine.node?.role ?? machine.role,
-                try await workspace.fleet.sshConfiguration(of: machine.name))
         }
         Terminal.write(inventory.text, to: .output)
     }

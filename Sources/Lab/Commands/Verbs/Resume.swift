@@ -1,7 +1,7 @@
 import ArgumentParser
 import LabCore
 
-struct Resume: LabVerb {
+struct Resume: ReportingVerb {
     static let configuration = CommandConfiguration(
         abstract: "Resume a suspended lab.",
         discussion:
@@ -9,6 +9,7 @@ struct Resume: LabVerb {
     )
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
     @OptionGroup var recovery: RecoveryOptions
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
@@ -16,7 +17,7 @@ struct Resume: LabVerb {
 
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
 
-    func run() async throws {
+    func perform() async throws -> LabReport {
         try await options.withLockedLab(lab) { workspace in
             let outcome = try await LabSuspension(workspace, timeout: recovery.timeout).resume()
             return outcome.machines.isEmpty

@@ -1,7 +1,7 @@
 import ArgumentParser
 import LabCore
 
-struct Rewind: LabVerb {
+struct Rewind: ReportingVerb {
     static let configuration = CommandConfiguration(
         abstract: "Return all machines of a lab to a checkpoint.", usage: "lab rewind [<lab>] <name>",
         discussion: """
@@ -10,6 +10,7 @@ struct Rewind: LabVerb {
             """)
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
     @OptionGroup var recovery: RecoveryOptions
 
     @Argument(help: "Optional lab, then the checkpoint.")
@@ -21,9 +22,9 @@ struct Rewind: LabVerb {
 
     func validate() throws { _ = try LabOptions.splitCheckpoint(names, command: "rewind") }
 
-    func run() async throws {
+    func perform() async throws -> LabReport {
         let (lab, name) = try LabOptions.splitCheckpoint(names, command: "rewind")
-        try await options.withLockedLab(lab) { workspace in
+        return try await options.withLockedLab(lab) { workspace in
             let result = try await LabCheckpoints(workspace, timeout: recovery.timeout).rewind(to: name)
             return "Lab \"\(workspace.name)\" \(result.description)"
         }

@@ -10,9 +10,13 @@ struct Run: LabVerb {
 
     static let configuration = CommandConfiguration(
         abstract: "Run the steps of a lab and check the results.",
+        usage: "lab run [<options>] [<lab>] [-- <command> ...]",
         discussion: """
             Brings the lab up if necessary, and takes it down again afterwards unless it was up before. Exit status: 0 if every \
             expectation held, 1 if one failed, 2 if a step could not run.
+
+            A command after -- runs after the steps, in the current directory and on this terminal, and its exit status becomes that of \
+            the run. Its environment points docker, ssh, Ansible and lab at the lab. It can call lab reset between tests.
             """)
 
     @OptionGroup var options: LabOptions
@@ -66,11 +70,14 @@ struct Run: LabVerb {
     @Option(help: ArgumentHelp("Rewind to a checkpoint of an earlier run and run the steps after it.", valueName: "checkpoint"))
     var from: String?
 
-    @Option(help: ArgumentHelp("Time limit for all steps together, such as 30m.", valueName: "time"))
+    @Option(help: ArgumentHelp("Time limit for all steps and the command together, such as 30m.", valueName: "time"))
     var timeout: TimeArgument?
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
+
+    @Argument(parsing: .postTerminator, help: "A command to run on the host after the steps, such as go test ./...")
+    var command: [String] = []
 
     var remote: RemoteUse {
         .init(lab: lab, placement: .creating, reads: each + up.files, writes: [junit, artifacts], relay: .output)
@@ -83,6 +90,8 @@ struct Run: LabVerb {
             lab = each.removeLast()
         }
         if !each.isEmpty, step != nil { throw ValidationError("--each needs all steps of the lab, so leave --step out") }
+        if !command.isEmpty, step != nil { throw ValidationError("A command needs all steps of the lab, so leave --step out") }
+        if !command.isEmpty, !each.isEmpty { throw ValidationError("Give either --each or a command after --") }
         if try up.engines().count > 1, keep || checkpointSteps || from != nil || onFailure == .checkpoint || up.keepOnFailure {
             throw ValidationError("Each --engine-version needs new machines, so the lab cannot stay up: give one version")
         }
@@ -90,15 +99,20 @@ struct Run: LabVerb {
 
     func run() async throws {
         defer { self.options.removeUnusedInstance() }
+        let topology = try options.find(lab).topology
+        try options.refuseWithinRun(of: topology.name, "run")
+        // The lab of a killed run is about to be removed.
+        let isUp = try options.store.load(topology.name)?.isTemporary == false
+        var up = up
+        if !isUp, !topology.namesOrchestrator { up.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator() }
         let engines = try up.engines()
         guard engines.count > 1 else { return try finish([await run(with: up, after: [])]) }
-        guard try options.store.load(options.find(lab).topology.name) == nil else {
+        guard !isUp else {
             throw LabError("the lab is up, but each --engine-version needs new machines: take it down first (lab down)")
         }
         for engine in engines { try await options.fleet().fetch(engine) { Terminal.write($0 + "\n", to: .errors) } }
         var reports: [RunReport] = []
         for engine in engines where reports.last?.interrupted != true {
-            var up = up
             up.engineVersion = engine.argument
             reports.append(try await run(with: up, after: reports))
         }
@@ -121,6 +135,7 @@ struct Run: LabVerb {
                 continues: continues, only: try step.map { try Pattern($0) }, timeout: timeout?.duration,
                 createsCheckpoints: checkpointSteps, failures: failures, scripts: scripts)
             runner.makesMistakes = !noMistakes
+            if !command.isEmpty { runner.command = TestCommand(command, printsToErrors: format == .json) { progress.finish() } }
             let options = LabRun.Options(runner: runner, up: up.lab, keepsLab: keep, from: from)
             let github = GitHubReport(workspace, environment: CommandContext.current.environment)
             var workspace = workspace
@@ -196,6 +211,5 @@ private final class LineWriter: Sendable {
 
     init(_ write: @escaping @Sendable (Data) -> Void) { self.write = write }
 
-    /// Writes a line of JSON. Runners of GitHub Actions would take `##[` for a command.
-    func write(_ line: String) { lock.withLock { _ in write(Data((line.replacing("##[", with: ##"#\u0023["##) + "\n").utf8)) } }
+    func write(_ line: String) { lock.withLock { _ in write(Data(Terminal.jsonLine(line).utf8)) } }
 }

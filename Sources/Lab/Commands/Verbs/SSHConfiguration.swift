@@ -22,6 +22,6 @@ struct SSHConfiguration: LabVerb {
         guard !running.isEmpty else {
             throw LabError("no machine of lab \"\(workspace.name)\" is running: \(workspace.command("up"))")
         }
-        for name in running { Terminal.print(try await workspace.fleet.sshConfiguration(of: name)) }
+        Terminal.write(try await workspace.sshConfiguration(of: running), to: .output)
     }
 }

@@ -78,7 +78,8 @@ struct Try: LabVerb {
         var run = TrialRun(root: options.ownStore, instance: options.chosenInstance, fleet: { try await options.fleet(of: $0) }) {
             progress($0)
         }
-        (run.keepsSwarm, run.orchestrator, run.isLight, run.up) = (keep, up.orchestrator, up.isLight, up.lab)
+        run.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator()
+        (run.keepsSwarm, run.isLight, run.up) = (keep, up.isLight, up.lab)
         (run.isFaithful, run.engine) = (up.isFaithful, try up.engine())
         guard !survival.survive else { return try await survive(stack, on: run, progress: progress) }
         let status = try await run.run(

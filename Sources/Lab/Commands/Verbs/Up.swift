@@ -2,12 +2,13 @@ import ArgumentParser
 import Foundation
 import LabCore
 
-struct Up: LabVerb {
+struct Up: ReportingVerb {
     static let configuration = CommandConfiguration(
         abstract: "Bring a lab up: create, start or resume its machines and form the swarm.",
         discussion: "Run it again to repair a lab; anything that matches the lab file stays as it is.")
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
     @OptionGroup var up: UpOptions
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
@@ -15,7 +16,7 @@ struct Up: LabVerb {
 
     var remote: RemoteUse { .init(lab: lab, placement: .creating, reads: up.files, writes: [], relay: .output) }
 
-    func run() async throws {
+    func perform() async throws -> LabReport {
         try await options.withLockedLab(lab, up: up) { workspace, progress in
             let start = SuspendingClock.now
             let summary = try await LabUp(workspace, options: up.lab).run()
@@ -31,6 +32,7 @@ struct Up: LabVerb {
                 summary.isNothing
                     ? "Lab \"\(workspace.name)\" is up; nothing to do (\(time))"
                     : "Lab \"\(workspace.name)\" is up (\(time))")
+            return LabReport(lab: workspace.name)
         }
     }
 }

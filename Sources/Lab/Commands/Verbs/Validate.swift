@@ -8,23 +8,29 @@ struct Validate: AsyncParsableCommand {
 
     @OptionGroup var options: LabOptions
 
-    @Option(help: "Output format: text, or json with the keys name, steps and strict.")
+    @Option(help: "Output format: text, or json with the keys name, steps, strict, faithful and testOrchestrator.")
     var format = Run.Format.text
 
     @Argument(help: "The lab file.", completion: .file(extensions: ["yaml", "yml"]))
     var file: String?
 
     func run() async throws {
+        let testOrchestrator = try UpOptions.testOrchestrator()
         let found: LabLocator.Found
         do {
             found = try options.find(file)
         } catch let error as InvalidLabFile {
-            Terminal.print(error.description)
+            Terminal.print(error.description, to: format == .json ? .errors : .output)
+            if format == .json { try Terminal.print(json: ErrorReport(event: nil, error: error.description, exitStatus: 1)) }
             throw ExitCode(1)
         }
         guard format == .text else {
             let lab = found.topology
-            return Terminal.print(#"{"name": "\#(lab.name)", "steps": \#(lab.steps.count), "strict": \#(lab.isStrict)}"#)
+            let orchestrator = lab.namesOrchestrator ? lab.orchestrator : testOrchestrator ?? lab.orchestrator
+            return Terminal.print(
+                #"{"name": "\#(lab.name)", "steps": \#(lab.steps.count), "strict": \#(lab.isStrict), "#
+                    + #""faithful": \#(lab.isFaithful || UpOptions.wantsFaithfulSwarms), "testOrchestrator": "\#(orchestrator.rawValue)"}"#
+            )
         }
         let shown = found.file.shownPath
         for warning in (found.warnings + found.topology.lostValues + found.topology.silentChecks).sorted() {

@@ -2,12 +2,13 @@ import ArgumentParser
 import LabCore
 import LabFile
 
-struct Wait: LabVerb {
+struct Wait: ReportingVerb {
     static let configuration = CommandConfiguration(
         abstract: "Wait until a service runs steadily.", usage: "lab wait [<options>] [<lab>] <service>",
         discussion: "Exit status: 0 if it runs, 1 if not, 2 if no manager responds.")
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
 
     @Option(help: "The number of running tasks. (default: the replicas of the service)")
     var replicas: UInt16?
@@ -26,7 +27,7 @@ struct Wait: LabVerb {
         guard (1...2).contains(names.count) else { throw ValidationError("Name one service: lab wait [<lab>] <service>") }
     }
 
-    func run() async throws {
+    func perform() async throws -> [ServiceReport] {
         let progress = ProgressPrinter(file: "")
         defer { progress.finish() }
         let lab = try await options.workspace(lab) { progress($0) }
@@ -36,6 +37,6 @@ struct Wait: LabVerb {
         let status = try await wait.run()
         progress.finish()
         try await status.print(in: lab)
-        if !status.isComplete { throw ExitCode(1) }
+        return try status.reports()
     }
 }

@@ -3,7 +3,13 @@ import Foundation
 import LabCore
 import LabFile
 
-struct WriteEvidence: LabVerb {
+struct WriteEvidence: ReportingVerb {
+    struct Result: Report {
+        let artifacts: String
+        let rewind: String?
+        let notes: [String]
+    }
+
     static let configuration = CommandConfiguration(
         commandName: "evidence",
         abstract: "Write logs, tasks and a diagram of the cluster to a new directory, and print its path.",
@@ -13,6 +19,7 @@ struct WriteEvidence: LabVerb {
             """)
 
     @OptionGroup var options: LabOptions
+    @OptionGroup var output: OutputOptions
 
     @Option(
         help: ArgumentHelp("The parent of the new directory.", valueName: "folder"), completion: .directory)
@@ -34,11 +41,11 @@ struct WriteEvidence: LabVerb {
 
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [artifacts], relay: .output) }
 
-    func run() async throws {
+    func perform() async throws -> Result {
         let start = Date() - (since?.duration ?? .seconds(600)).seconds
         let workspace = try await options.workspace(lab)
         try options.store.loadUp(workspace.name)
-        let lock = checkpoint ? try options.store.lock(workspace.name) : nil
+        let lock = checkpoint ? try options.lock(workspace.name) : nil
         defer { lock?.release() }
         let folder = URL(filePath: artifacts, directoryHint: .isDirectory).absoluteURL
         let recorder = FailureRecorder(workspace, options: .init(artifacts: folder, savesMachines: checkpoint))
@@ -47,5 +54,6 @@ struct WriteEvidence: LabVerb {
         Terminal.print(written.shownPath)
         if let rewind = record.rewind { Terminal.print("Return to this instant: \(rewind)") }
         for note in record.notes { Terminal.write(note.printable + "\n", to: .errors) }
+        return Result(artifacts: written.path, rewind: record.rewind, notes: record.notes)
     }
 }

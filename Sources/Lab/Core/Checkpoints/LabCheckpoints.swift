@@ -171,17 +171,23 @@ public struct LabCheckpoints: Sendable {
             checkpoint: checkpoint, duration: clock.now - start, recovery: checkpoint.swarm == nil ? nil : recovery)
     }
 
-    private func checkMachines(of checkpoint: Checkpoint) async throws {
+    /// Returns the reasons why the lab's machines are not those of a checkpoint.
+    func changedMachines(since checkpoint: Checkpoint) async throws -> [String] {
         let present = try await lab.machines().filter { $0.state != nil }
-        var reasons = checkpoint.machines.compactMap { saved -> String? in
+        let reasons = checkpoint.machines.compactMap { saved -> String? in
             guard let now = present.first(where: { $0.name == saved.name }) else {
                 return "machine \"\(saved.name)\" was removed"
             }
             guard let id = saved.id, let new = now.id, id != new else { return nil }
             return "machine \"\(saved.name)\" was recreated"
         }
-        reasons += present.filter { now in !checkpoint.machines.contains { $0.name == now.name } }
+        return reasons
+            + present.filter { now in !checkpoint.machines.contains { $0.name == now.name } }
             .map { "machine \"\($0.name)\" was added" }
+    }
+
+    private func checkMachines(of checkpoint: Checkpoint) async throws {
+        let reasons = try await changedMachines(since: checkpoint)
         guard !reasons.isEmpty else { return }
         throw LabError(
             "cannot rewind lab \"\(lab.name)\" to checkpoint \"\(checkpoint.name)\": since then "

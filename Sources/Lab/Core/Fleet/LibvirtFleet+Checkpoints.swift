@@ -1,18 +1,13 @@
 extension LibvirtFleet {
-    public func suspend(_ names: [String]) async throws {
-        await disconnect(names)
-        try await machines.suspend(names) { _ in }
-    }
+    public func suspend(_ names: [String]) async throws { try await machines.suspend(names) { _ in } }
 
     public func resume(_ names: [String]) async throws { try await machines.resume(names) { _ in } }
 
     public func checkpoint(_ checkpoint: String, of machines: [String]) async throws {
-        await disconnect(machines)
         try await self.machines.checkpoint(checkpoint, of: machines) { _ in }
     }
 
     public func rewind(to checkpoint: String, of machines: [String], unresponsive: [String]) async throws {
-        await disconnect(machines)
         try await self.machines.rewind(to: checkpoint, of: machines, unresponsive: unresponsive) { _ in }
     }
 

@@ -64,19 +64,19 @@ public struct LibvirtFleet: Fleet {
     public func start(_ name: String) async throws { try await machines.machine(name).start { _ in } }
 
     public func stop(_ name: String) async throws {
-        await disconnect([name])
+        await machines.disconnect([name])
         try await machines.machine(name).stop { _ in }
     }
 
     public func kill(_ name: String) async throws {
-        await disconnect([name])
+        await machines.disconnect([name])
         try await machines.machine(name).kill { _ in }
     }
 
     public func remove(_ name: String) async throws {
         await machines.recover { _ in }
         guard machines.store.exists(name) else { return }
-        await disconnect([name])
+        await machines.disconnect([name])
         try await machines.machine(name).remove { _ in }
     }
 
@@ -86,22 +86,11 @@ public struct LibvirtFleet: Fleet {
     ) async throws -> CommandResult {
         let machine = try machines.machine(name)
         _ = try await machine.address()
-        do {
-            return try await sharedConnection(to: machine).run(command, input: input, timeout: timeout, output: output)
-        } catch CommandError.timedOut { throw CommandTimedOut(after: timeout) }
-    }
-
-    /// Ends the SSH connections that `run` shares between commands.
-    func disconnect(_ names: [String]) async {
-        for machine in names.compactMap({ try? machines.machine($0) }) {
-            await sharedConnection(to: machine).endSharedConnection()
-        }
-    }
-
-    private func sharedConnection(to machine: Machine) -> SSHClient {
         var client = machine.ssh
         client.sharesConnection = true
-        return client
+        do {
+            return try await client.run(command, input: input, timeout: timeout, output: output)
+        } catch CommandError.timedOut { throw CommandTimedOut(after: timeout) }
     }
 
     public func hostEnvironment(with variables: [String: String]) -> [String: String] {

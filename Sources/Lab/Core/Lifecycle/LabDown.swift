@@ -23,6 +23,7 @@ public struct LabDown: Sendable {
     /// - Throws: ``LabError`` with the machines that cannot be removed. The lab then stays in the store.
     public func run() async throws -> [String] {
         guard let state = try store.load(name) else { return [] }
+        await store.endRun(of: name)
         let present = try await fleet.machines().map(\.name).filter(state.machines.contains)
         // A killed command leaves machines that run, but are not listed yet.
         for machine in state.machines where !present.contains(machine) { try await fleet.remove(machine) }

@@ -37,6 +37,8 @@ package struct TrialRun: Sendable {
     ) async throws -> StackStatus {
         try await removeAbandoned(stack.name)
         return try await withLab(stack.name, machines: "managers: \(managers)\nworkers: \(workers)\n", from: file) { lab, wasUp in
+            let topology = lab.topology
+            events(.note(topology.orchestrator.timingNote(isFaithful: topology.isFaithful, isLight: topology.isLight)))
             _ = try await LabUp(lab, options: up).run()
             let status = try await StackDeployment(lab, stack: stack, timeout: timeout).run(anew: wasUp)
             try await report(status, lab)

@@ -6,7 +6,16 @@ import Processes
 public struct AnsibleInventory: Sendable {
     private var groups: [TopologyMachine.Role: [String]] = [:]
 
+    public var isEmpty: Bool { groups.isEmpty }
+
     public init() {}
+
+    /// The running machines of a lab, with their present roles.
+    public init(of lab: Workspace) async throws {
+        for machine in try await LabSnapshot.capture(lab).machines where machine.machine?.state == .running {
+            add(machine.name, role: machine.node?.role ?? machine.role, try await lab.fleet.sshConfiguration(of: machine.name))
+        }
+    }
 
     /// - Parameter configuration: the machine's section of an ssh_config(5).
     public mutating func add(_ name: String, role: TopologyMachine.Role, _ configuration: String) {

@@ -1,11 +1,23 @@
 import DockerAPIClient
 import Foundation
+import MachineHost
 import NIOCore
 import Processes
 import Synchronization
 
 /// Runs a command on several machines in parallel.
 public struct FanOut: Sendable {
+    /// The result of the command on one machine.
+    public struct Answer: Encodable, Sendable {
+        public var machine: String
+        public var exit: Int32 = 255
+        public var stdout = ""
+        public var stderr = ""
+        public var seconds = 0.0
+        /// The reason why the command has no exit status of its own.
+        public var error: String?
+    }
+
     let fleet: any Fleet
     let timeout: Duration
     /// Receives the machine, the stream and one line of output without its line ending.
@@ -29,6 +41,25 @@ public struct FanOut: Sendable {
         }
         try Task.checkCancellation()
         return highest
+    }
+
+    /// Returns the output of each machine, and reports no lines.
+    public func answers(to command: String, on machines: [String]) async throws -> [Answer] {
+        try await mapConcurrently(machines) { machine in
+            var answer = Answer(machine: machine)
+            let start = SuspendingClock.now
+            do {
+                let result = try await OutputLimit(bytes: OutputLimit.standard).run({ _, _ in }) {
+                    try await fleet.run(command, on: machine, input: nil, timeout: timeout, output: $0)
+                }
+                (answer.exit, answer.stdout, answer.stderr) = (result.status, result.text, result.errorText)
+            } catch {
+                try Task.checkCancellation()
+                answer.error = "\(error)"
+            }
+            answer.seconds = (SuspendingClock.now - start).roundedSeconds
+            return answer
+        }
     }
 
     private func run(_ command: String, on machine: String) async -> Int32 {

@@ -93,5 +93,5 @@ package struct HostSession: Sendable {
 }
 
 extension String {
-    fileprivate var fitsEnvironment: Bool { utf8.count < 100_000 && !utf8.contains(0) }
+    var fitsEnvironment: Bool { utf8.count < 100_000 && !utf8.contains(0) }
 }

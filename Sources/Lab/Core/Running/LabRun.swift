@@ -39,7 +39,9 @@ public struct LabRun: Sendable {
         try checkSelection()
         try checkContainers()
         try checkStacks()
+        try checkCommand()
         try await fetchEngines()
+        await lab.store.endRun(of: lab.name)
         // Single steps need what the others have left.
         if options.from == nil, options.runner.only == nil {
             try await LabDown(lab.name, fleet: lab.fleet, store: lab.store, events: lab.events).runIfAbandoned()
@@ -141,6 +143,12 @@ public struct LabRun: Sendable {
             guard case .deploy(let files, let name) = step.action else { continue }
             _ = try lab.stack(files, name: name, environment: ProcessInfo.processInfo.environment)
         }
+    }
+
+    /// Refuses a program that is missing before anything is created, unless a command on the host may still provide it.
+    private func checkCommand() throws {
+        for case .run(_, on: .host) in lab.topology.steps.map(\.action) { return }
+        try options.runner.command?.check()
     }
 
     /// Finds out before anything is created whether the engines of upgrades can be had. A step may still write a file.

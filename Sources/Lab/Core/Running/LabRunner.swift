@@ -18,6 +18,8 @@ public struct LabRunner: Sendable {
         public var failures: FailureRecorder.Options
         /// Scripts on this computer that run after the steps, each from the same state of the machines.
         public var scripts: [URL]
+        /// Runs after the steps, in place of scripts.
+        public var command: TestCommand?
         /// Makes the typical mistakes of each exercise before its solution.
         public var makesMistakes = true
 
@@ -63,11 +65,15 @@ public struct LabRunner: Sendable {
         var skipReason: String?
         var scriptStart: ScriptStart?
         let createsMachines = topology.machines.contains { $0.creation == .steps }
-        let steps = topology.steps + options.scripts.map { Step(script: $0, isStrict: topology.isStrict) }
+        let tests =
+            options.command.map { [Step(name: $0.text, action: .check)] }
+            ?? options.scripts.map { Step(script: $0, isStrict: topology.isStrict) }
+        let steps = topology.steps + tests
         for (index, step) in steps.enumerated() {
             let number = index + 1
-            let script = index < topology.steps.count ? nil : options.scripts[index - topology.steps.count]
-            if script != nil { writing?.cancel() }
+            let isTest = index >= topology.steps.count
+            let script = step.isScript ? options.scripts[index - topology.steps.count] : nil
+            if isTest { writing?.cancel() }
             let since = Date()
             var result = StepResult(number: number, name: step.name, line: step.line, verdict: .skipped(""))
             if Task.isCancelled, skipReason == nil {
@@ -75,7 +81,7 @@ public struct LabRunner: Sendable {
                 report.interrupted = true
                 skipReason = Self.interrupted
             }
-            if script != nil, scriptStart == nil, skipReason == nil, let failed = report.results.first(where: \.hasFailed) {
+            if isTest, scriptStart == nil, skipReason == nil, let failed = report.results.first(where: \.hasFailed) {
                 skipReason = "step \(failed.number) did not pass"
             }
             if number <= done?.step ?? 0 {
@@ -91,18 +97,18 @@ public struct LabRunner: Sendable {
                 events(.stepStarted(number: number, of: steps.count, name: step.name))
                 let began = clock.now
                 do {
-                    if script != nil {
-                        if scriptStart == nil { scriptStart = ScriptStart(after: runner, values) }
+                    if isTest, scriptStart == nil { scriptStart = ScriptStart(after: runner, values) }
+                    if let command = options.command, let position = scriptStart?.position {
+                        (result.exitStatus, result.verdict) = try await command.run(on: lab, at: position, until: deadline)
+                        (result.command, result.tries, result.duration) = (command.text, 1, clock.now - began)
+                    } else {
                         if let session = try await scriptStart?.session(isLast: number == steps.count) {
                             runner = StepRunner(lab: lab, session: session, deadline: deadline)
+                        } else if options.createsCheckpoints {
+                            try await runner.createCheckpoint(before: number, values)
                         }
-                    } else if options.createsCheckpoints {
-                        try await runner.createCheckpoint(before: number, values)
+                        result = try await runner.complete(step, number: number, values: &values, proofs: proofs)
                     }
-                    // Parts of an earlier run may have done a selected step already.
-                    let proofs: StepRunner.Proofs =
-                        options.only != nil ? [] : options.makesMistakes ? [.checks, .mistakes] : .checks
-                    result = try await runner.complete(step, number: number, values: &values, proofs: proofs)
                     // The step may have created machines.
                     if createsMachines, case .run(_, on: .host) = step.action { try await PeerLogins(lab).update() }
                 } catch let error as StepError {
@@ -138,13 +144,16 @@ public struct LabRunner: Sendable {
         return report
     }
 
+    /// Parts of an earlier run may have done a selected step already, so it gets none.
+    private var proofs: StepRunner.Proofs { options.only != nil ? [] : options.makesMistakes ? [.checks, .mistakes] : .checks }
+
     /// - Throws: `CancellationError` only.
     private func record(_ result: StepResult, since: Date) async throws -> FailureRecord? {
         guard options.failures.savesMachines || options.failures.artifacts != nil else { return nil }
         let head = "Lab \"\(lab.name)\", step \(result.number): \(result.name)\n\(result.place(in: lab.file))"
         let command = result.command.isEmpty ? "" : "$ \(result.command)\n\(result.output)"
         let before = Checkpoint.name(beforeStep: result.number)
-        let isSaved = options.createsCheckpoints && result.script == nil
+        let isSaved = options.createsCheckpoints && result.number <= lab.topology.steps.count
         let advice =
             isSaved
             ? "Return to the instant before the step: \(lab.command("rewind")) \(before)"
@@ -158,5 +167,5 @@ public struct LabRunner: Sendable {
 
 extension StepResult {
     /// The script of the step, or its line in the lab file.
-    func place(in file: URL) -> String { script?.path ?? "\(file.path):\(line)" }
+    func place(in file: URL) -> String { script?.path ?? (line > 0 ? "\(file.path):\(line)" : file.path) }
 }

@@ -1,3 +1,4 @@
+import Foundation
 import LabFile
 import MachineHost
 import MachineModel
@@ -68,6 +69,7 @@ package struct LessonUndo {
             lab.events(.machine(name, "removing"))
             try await lab.fleet.remove(name)
         }
+        try? FileManager.default.removeItem(at: lab.store.faultFile(lab.name))
         do { _ = try await LabUp(Self.lab(lab, atAddressesOf: old)).run() } catch {
             try Task.checkCancellation()
             // Another lab may have taken the subnet meanwhile.
@@ -77,7 +79,7 @@ package struct LessonUndo {
 
     private static func lab(_ lab: Workspace, atAddressesOf machines: [FleetMachine]) -> Workspace {
         var lab = lab
-        lab.formerAddresses = machines.reduce(into: [:]) { $0[$1.name] = $1.reservedAddress }
+        lab.formerAddresses = machines.reduce(into: lab.formerAddresses) { $0[$1.name] = $0[$1.name] ?? $1.reservedAddress }
         lab.topology.network = lab.topology.network ?? machines.lazy.compactMap(\.subnet).first.flatMap { try? IPv4Subnet($0) }
         return lab
     }

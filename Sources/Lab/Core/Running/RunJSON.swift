@@ -64,8 +64,8 @@ public enum RunJSON {
             encoded(
                 Step(
                     step: result.number, of: count, name: result.name, file: result.script?.path ?? file.path,
-                    line: result.script == nil ? result.line : nil, result: result.verdict.name, reason: result.verdict.reason,
-                    seconds: seconds(result.duration), tries: result.tries,
+                    line: result.line > 0 ? result.line : nil, result: result.verdict.name, reason: result.verdict.reason,
+                    seconds: result.duration.roundedSeconds, tries: result.tries,
                     command: result.command.isEmpty ? nil : result.command,
                     output: result.output.isEmpty ? nil : result.outputExcerpt(lines: 400, characters: 40000),
                     artifacts: result.record?.folder?.path, rewind: result.record?.rewind))
@@ -78,11 +78,9 @@ public enum RunJSON {
                 lab: report.lab, orchestrator: report.orchestrator.rawValue, engineVersion: report.engineVersion,
                 result: report.interrupted ? "interrupted" : report.exitStatus == 0 ? "passed" : "failed",
                 exitStatus: report.exitStatus, steps: report.results.count, passed: report.passed, failed: report.failed,
-                errors: report.errors, skipped: report.skipped, seconds: seconds(report.duration),
+                errors: report.errors, skipped: report.skipped, seconds: report.duration.roundedSeconds,
                 differences: report.kindnesses.cases.isEmpty ? nil : report.kindnesses.cases))
     }
-
-    private static func seconds(_ duration: Duration) -> Double { (duration.seconds * 1000).rounded() / 1000 }
 
     private static func encoded(_ value: some Encodable) -> String {
         let encoder = JSONEncoder()

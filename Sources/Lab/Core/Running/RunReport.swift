@@ -33,6 +33,7 @@ public struct RunReport: Sendable, Equatable {
     public var errors: Int { results.count { if case .error = $0.verdict { true } else { false } } }
     public var skipped: Int { results.count { if case .skipped = $0.verdict { true } else { false } } }
 
-    /// 0 if all steps passed, 1 if an expectation failed, 2 if a step could not run, 130 after an interruption.
-    public var exitStatus: Int32 { interrupted ? 130 : errors > 0 ? 2 : failed > 0 ? 1 : 0 }
+    /// 0 if all steps passed, 1 if an expectation failed, 2 if a step could not run, 130 after an interruption. A command
+    /// after the steps has its own status.
+    public var exitStatus: Int32 { interrupted ? 130 : results.last?.exitStatus ?? (errors > 0 ? 2 : failed > 0 ? 1 : 0) }
 }

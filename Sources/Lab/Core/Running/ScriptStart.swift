@@ -5,7 +5,7 @@ import Processes
 /// The state of a lab after its steps, from which each script starts.
 struct ScriptStart: Sendable {
     private let lab: Workspace
-    private let position: Checkpoint.Progress
+    let position: Checkpoint.Progress
     /// True after the first script.
     private var isUsed = false
 
@@ -17,37 +17,20 @@ struct ScriptStart: Sendable {
             step: steps.count, name: steps.last?.name ?? "", captured: runner.captured(values), session: runner.session.content)
     }
 
-    /// Returns the machines to this state, and a new shell session with that of the steps. Virtual machines rewind to a checkpoint. Light
-    /// machines are created again, and repeat the steps.
+    /// Returns the machines to this state, and a new shell session with that of the steps.
     ///
     /// - Parameter isLast: true if no other script follows.
     /// - Throws: ``StepError``, or `CancellationError`.
     mutating func session(isLast: Bool) async throws -> HostSession {
         defer { isUsed = true }
         do {
-            if !isUsed, !isLast, !lab.topology.isLight {
-                try await LabCheckpoints(lab.quiet).create(checkpoint, replaces: true, whenIdle: true, progress: position)
-            } else if isUsed, lab.topology.isLight {
-                return try await createAgain()
-            } else if isUsed {
-                _ = try await LabCheckpoints(lab.quiet).rewind(to: checkpoint)
-            }
+            if isUsed { return try HostSession(of: lab, content: await LabReset(lab.quiet).run().position.session) }
+            if !isLast { try await LabReset(lab).prepare(at: position) }
             return try HostSession(of: lab, content: position.session)
         } catch {
             try Task.checkCancellation()
             throw StepError(description: "cannot prepare the machines for the script: \(error)")
         }
-    }
-
-    /// As `lab run --checkpoint-steps` would name it, so that `lab run --from` accepts it.
-    private var checkpoint: String { Checkpoint.name(beforeStep: position.step + 1) }
-
-    private func createAgain() async throws -> HostSession {
-        let undo = LessonUndo(lab: lab.quiet)
-        try await undo.createAgain()
-        let (_, session) = try await undo.repeatSteps(after: .init(step: 0, name: ""), until: position.step + 1)
-        if lab.topology.machines.contains(where: { $0.creation == .steps }) { try await PeerLogins(lab).update() }
-        return session
     }
 }
 

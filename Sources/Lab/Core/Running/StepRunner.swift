@@ -23,7 +23,7 @@ struct StepRunner: Sendable {
     var events: LabEvents { lab.events }
 
     /// The most bytes that the commands of one attempt may print.
-    static let maxOutput = 32 << 20
+    static let maxOutput = OutputLimit.standard
 
     struct Attempt {
         var outcome = Outcome()

@@ -35,7 +35,7 @@ public struct ServiceWait {
         var (failedChecks, shown) = (0, "")
         while true {
             if let sample = try await sample() {
-                let status = judge(sample)
+                let status = judge(sample, machines: try await lab.machines())
                 // The swarm needs a moment to create and to replace tasks.
                 failedChecks = isHopeless(status) ? failedChecks + 1 : 0
                 let mayProve = status.services.allSatisfy { $0.isComplete || $0.isOnProbation } && !status.services.isEmpty
@@ -66,8 +66,10 @@ public struct ServiceWait {
         }
     }
 
-    private mutating func judge(_ sample: SwarmSample) -> StackStatus {
-        let (now, lost) = (SuspendingClock.now, Set(sample.nodes.filter { !$0.isReady }.map(\.id)))
+    private mutating func judge(_ sample: SwarmSample, machines: [FleetMachine]) -> StackStatus {
+        // Managers take up to 15 s to notice a power failure.
+        let off = machines.filter { $0.state == .stopped }.map(\.name)
+        let (now, lost) = (SuspendingClock.now, Set(sample.nodes.filter { !$0.isReady || off.contains($0.hostname) }.map(\.id)))
         let tasks = sample.tasks.filter { !lost.contains($0.nodeID ?? "") }
         for task in tasks where task.status.state == "running" && starts[task.id] == nil { starts[task.id] = now }
         var (services, replicas, missing) = ([SwarmService](), [String: Int](), [StackStatus.Service]())

@@ -28,6 +28,8 @@ public struct StepResult: Sendable, Equatable {
     public var failedCommands = 0
     /// The script that this step runs; nil for steps of the lab file.
     public var script: URL?
+    /// The exit status of the command of `lab run -- COMMAND`; nil for all other steps.
+    public var exitStatus: Int32?
     /// The saved traces of a failure; nil if there are none.
     public var record: FailureRecord?
 

@@ -98,6 +98,13 @@ public struct Workspace: Sendable {
         return quiet
     }
 
+    /// Returns an ssh_config(5) for some machines.
+    public func sshConfiguration(of machines: [String]) async throws -> String {
+        var text = ""
+        for name in machines { text += try await fleet.sshConfiguration(of: name) + "\n" }
+        return text
+    }
+
     /// The existing machines of the lab, in file order.
     public func machines() async throws -> [FleetMachine] {
         let owned = Set(try store.load(name)?.machines ?? [])

@@ -20,6 +20,7 @@ struct LabFileReader {
         var topology = Topology(
             name: name, summary: lab.localizedText("description") ?? "", orchestrator: orchestrator, network: network,
             machines: named.map(\.machine), variables: variables)
+        topology.namesOrchestrator = lab.has("orchestrator")
         topology.choices = choices.filter { $0.value.count > 1 }
         topology.syllabus = readSyllabus(lab)
         topology.images = lab.strings("images") ?? []

@@ -41,3 +41,8 @@ extension Duration {
         self = .milliseconds(Int64((total * 1000).rounded()))
     }
 }
+
+extension Duration {
+    /// The seconds with three decimals, for JSON.
+    package var roundedSeconds: Double { (seconds * 1000).rounded() / 1000 }
+}

@@ -6,6 +6,12 @@ public struct MachineSelection: Sendable {
         parts = text.split(separator: ",").map { $0.trimmingPrefix { $0 == " " } }.map(String.init)
     }
 
+    /// True if the result depends on the roles in the swarm.
+    public var namesRoles: Bool { parts.contains(where: ["manager", "managers", "worker", "workers"].contains) }
+
+    /// Returns true if a machine is selected by its name, and not by a pattern or a role.
+    public func names(_ machine: String) -> Bool { parts.contains(machine) }
+
     /// - Parameter roles: the current roles, which take precedence over those in the lab file.
     /// - Throws: ``LabError`` if a part matches no machine.
     public func machines(of topology: Topology, roles: [String: TopologyMachine.Role] = [:]) throws -> [String] {

@@ -7,6 +7,8 @@ public struct Topology: Sendable {
     /// The description in the file; may be empty.
     public var summary: LocalizedText
     public var orchestrator: Orchestrator
+    /// True if the lab file has the key `orchestrator`.
+    public var namesOrchestrator = false
     /// Creates containers instead of virtual machines.
     public var isLight = false
     /// Makes swarmd fail where Docker's Swarm mode fails.

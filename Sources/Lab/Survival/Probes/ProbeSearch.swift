@@ -67,7 +67,7 @@ struct ProbeSearch: Sendable {
         var delay = SuspendingClock.now - start
         let wished = probes
         let searches = services.filter { service in !wished.contains { $0.service == service.name } }.flatMap(candidates)
-        let results = try await mapConcurrently(searches) { try await first(of: $0) }.compactMap(\.self)
+        let results = try await mapConcurrently(searches) { try await first(of: $0) }
         var blindSpots: [BlindSpot] = []
         for result in results {
             switch result {

@@ -5,15 +5,32 @@ import IPAddresses
 import SwiftASN1
 import X509
 
-/// A certificate and its private key, as PEM text (the key in PKCS#1: `RSA PRIVATE KEY`).
+/// A certificate and its private key, as PEM text. An RSA key is in PKCS#1 (`RSA PRIVATE KEY`), an ECDSA key in PKCS#8.
 struct KeyPair: Sendable {
     var certificate: String
     var key: String
 }
 
+/// The algorithm of a new key.
+enum KeyAlgorithm: Sendable {
+    /// RSA 2048, as in docker-machine. A key takes up to seconds to create.
+    case rsa
+    /// ECDSA with P-256. A key takes less than a millisecond.
+    case ecdsa
+
+    fileprivate func makeKey() throws -> (key: Certificate.PrivateKey, text: String) {
+        guard self == .rsa else {
+            let key = P256.Signing.PrivateKey()
+            return (.init(key), key.pemRepresentation + "\n")
+        }
+        let key = try _RSA.Signing.PrivateKey(keySize: .bits2048)
+        return (.init(key), key.pemRepresentation + "\n")
+    }
+}
+
 /// The private CA that a user's machines and clients trust.
 ///
-/// Certificates are like docker-machine's: RSA 2048, valid for 1080 days, with an organisation as their subject. In addition, they
+/// Certificates are like docker-machine's: valid for 1080 days, with an organisation as their subject. In addition, they
 /// identify the CA's key, and server certificates contain the machine's name and 127.0.0.1.
 struct CertificateAuthority: Sendable {
     let pair: KeyPair
@@ -31,18 +48,18 @@ struct CertificateAuthority: Sendable {
         self.key = try Certificate.PrivateKey(pemEncoded: pair.key)
     }
 
-    static func create(organization: String, now: Date = Date()) throws -> CertificateAuthority {
-        let key = try _RSA.Signing.PrivateKey(keySize: .bits2048)
+    static func create(organization: String, algorithm: KeyAlgorithm = .rsa, now: Date = Date()) throws -> CertificateAuthority {
+        let (key, text) = try algorithm.makeKey()
         let certificate = try sign(
-            organization: organization, publicKey: .init(key.publicKey), issuer: nil, issuerKey: .init(key), now: now,
+            organization: organization, publicKey: key.publicKey, issuer: nil, issuerKey: key, now: now,
             extensions: Certificate.Extensions {
                 Critical(BasicConstraints.isCertificateAuthority(maxPathLength: nil))
                 Critical(
-                    KeyUsage(digitalSignature: true, keyEncipherment: true, keyAgreement: true, keyCertSign: true))
-                SubjectKeyIdentifier(hash: Certificate.PublicKey(key.publicKey))
+                    KeyUsage(digitalSignature: true, keyEncipherment: algorithm == .rsa, keyAgreement: true, keyCertSign: true))
+                SubjectKeyIdentifier(hash: key.publicKey)
             })
         return try CertificateAuthority(
-            KeyPair(certificate: certificate.serializeAsPEM().pemString + "\n", key: key.pemRepresentation + "\n"))
+            KeyPair(certificate: certificate.serializeAsPEM().pemString + "\n", key: text))
     }
 
     /// The same CA with a key identifier; nil if it has one already, or if another CA has signed it.
@@ -59,10 +76,10 @@ struct CertificateAuthority: Sendable {
         return try CertificateAuthority(KeyPair(certificate: renewed.serializeAsPEM().pemString + "\n", key: pair.key))
     }
 
-    /// Issues a certificate that authenticates a client to engines.
+    /// Issues a certificate that authenticates a client to engines. Some client libraries read only RSA keys.
     func makeClientPair(organization: String, now: Date = Date()) throws -> KeyPair {
         try makePair(
-            organization: organization, now: now,
+            organization: organization, algorithm: .rsa, now: now,
             extensions: Certificate.Extensions {
                 Critical(KeyUsage(digitalSignature: true))
                 try ExtendedKeyUsage([.clientAuth])
@@ -74,12 +91,12 @@ struct CertificateAuthority: Sendable {
     ///
     /// - Parameter isClient: true to authenticate also a client to engines.
     func makeServerPair(
-        organization: String, names: [String], isClient: Bool = false, now: Date = Date()
+        organization: String, names: [String], isClient: Bool = false, algorithm: KeyAlgorithm = .rsa, now: Date = Date()
     ) throws -> KeyPair {
         try makePair(
-            organization: organization, now: now,
+            organization: organization, algorithm: algorithm, now: now,
             extensions: Certificate.Extensions {
-                Critical(KeyUsage(digitalSignature: true, keyEncipherment: true, keyAgreement: true))
+                Critical(KeyUsage(digitalSignature: true, keyEncipherment: algorithm == .rsa, keyAgreement: true))
                 try ExtendedKeyUsage(isClient ? [.serverAuth, .clientAuth] : [.serverAuth])
                 SubjectAlternativeNames(names.map(Self.generalName))
                 AuthorityKeyIdentifier(keyIdentifier: keyIdentifier)
@@ -91,13 +108,15 @@ struct CertificateAuthority: Sendable {
         return (identifier ?? SubjectKeyIdentifier(hash: certificate.publicKey)).keyIdentifier
     }
 
-    private func makePair(organization: String, now: Date, extensions: Certificate.Extensions) throws -> KeyPair {
-        let key = try _RSA.Signing.PrivateKey(keySize: .bits2048)
+    private func makePair(organization: String, algorithm: KeyAlgorithm, now: Date, extensions: Certificate.Extensions) throws
+        -> KeyPair
+    {
+        let (key, text) = try algorithm.makeKey()
         let certificate = try Self.sign(
-            organization: organization, publicKey: .init(key.publicKey), issuer: certificate.subject,
+            organization: organization, publicKey: key.publicKey, issuer: certificate.subject,
             issuerKey: self.key, now: now, extensions: extensions)
         return KeyPair(
-            certificate: try certificate.serializeAsPEM().pemString + "\n", key: key.pemRepresentation + "\n")
+            certificate: try certificate.serializeAsPEM().pemString + "\n", key: text)
     }
 
     private static func sign(
@@ -109,7 +128,7 @@ struct CertificateAuthority: Sendable {
             version: .v3, serialNumber: .init(), publicKey: publicKey,
             notValidBefore: now.addingTimeInterval(Double(-backdate) * 86_400),
             notValidAfter: now.addingTimeInterval(Double(validity) * 86_400),
-            issuer: issuer ?? subject, subject: subject, signatureAlgorithm: .sha256WithRSAEncryption,
+            issuer: issuer ?? subject, subject: subject,
             extensions: extensions, issuerPrivateKey: issuerKey)
     }
 

@@ -44,7 +44,10 @@ public struct CertificateFiles: Sendable {
             try !isValid(paths.authority) || !FileManager.default.fileExists(atPath: paths.authorityKey.path)
         if isNewAuthority {
             log("Creating CA: \(paths.authority.path)")
-            try write(try CertificateAuthority.create(organization: Self.user).pair, paths.authority, paths.authorityKey)
+            // Each test and each student has an instance, and waits for its keys.
+            let authority = try CertificateAuthority.create(
+                organization: Self.user, algorithm: store.instanceName == nil ? .rsa : .ecdsa)
+            try write(authority.pair, paths.authority, paths.authorityKey)
             // Engines refuse client certificates of another CA.
             try? FileManager.default.removeItem(at: paths.client)
         } else if isOwn(paths.authority), let authority = try loadAuthority().addingKeyIdentifier() {
@@ -114,9 +117,11 @@ public struct CertificateFiles: Sendable {
     /// Issues a server certificate and writes it into a machine's folder.
     ///
     /// - Parameter isClient: true if the machine also controls the engines of other machines.
-    func makeServerFiles(in folder: URL, machine: String, names: [String], isClient: Bool = false) throws {
+    func makeServerFiles(in folder: URL, machine: String, names: [String], isClient: Bool = false, algorithm: KeyAlgorithm = .rsa)
+        throws
+    {
         let pair = try loadAuthority().makeServerPair(
-            organization: "\(Self.user).\(machine)", names: names, isClient: isClient)
+            organization: "\(Self.user).\(machine)", names: names, isClient: isClient, algorithm: algorithm)
         try write(pair, folder.appending(path: "server.pem"), folder.appending(path: "server-key.pem"))
     }
 

@@ -10,12 +10,17 @@ struct LiveCheckpoint {
     let name: String
     let machines: [LibvirtDriver]
 
+    /// Returns true if each page was sent once, or if one machine stands still already. The others would take that for its failure.
+    static func shouldPause(_ phases: [MemoryCopy.Phase]) -> Bool { phases.contains(.paused) || !phases.contains(.firstRound) }
+
     /// - Parameter resume: lets the paused machines continue. The files reach the disk meanwhile.
     func create(resume: () async throws -> Void) async throws {
         let copies = try await mapConcurrently(machines) { [name] machine in
             try await machine.host.perform { (machine: machine, memory: try machine.beginCopy(for: name, $0)) }
         }
-        try await mapConcurrently(copies) { copy in try await blocking { try copy.memory.waitForFirstRound() } }
+        while try await !Self.shouldPause(mapConcurrently(copies) { copy in try await blocking { try copy.memory.phase() } }) {
+            try await Task.sleep(for: .milliseconds(40))
+        }
         try Task.checkCancellation()
         try await mapConcurrently(machines) { machine in try await machine.host.perform { try machine.pauseUnlessPaused($0) } }
         let saved = try await mapConcurrently(copies) { machine, memory in

@@ -12,6 +12,7 @@ extension Machines {
     public func suspend(_ names: [String], log: @escaping Log) async throws {
         let drivers = try drivers(names)
         try await each(drivers) { try $0.requireRunningDomain($1) }
+        await disconnect(names)
         await prepareRefresh(drivers)
         try await pauseAll(drivers)
         do {
@@ -53,6 +54,7 @@ extension Machines {
                 "invalid checkpoint name \"\(checkpoint)\": use letters, digits, \"-\", \"_\" and \".\", but not only digits")
         }
         if let light = try lightCheckpoint(checkpoint, of: names) { return try await light.create() }
+        await disconnect(names)
         let drivers = try drivers(names)
         try await each(drivers) { driver, connection in
             if try DiskPool.ensure(connection, refreshed: true).checkpoint(checkpoint, of: driver.domainName) != nil {
@@ -94,6 +96,7 @@ extension Machines {
     /// - Parameter unresponsive: the machines whose engines did not answer at the checkpoint, and will not now.
     /// - Throws: `MachineError.failed` if a machine has no such checkpoint. Nothing has changed then.
     public func rewind(to checkpoint: String, of names: [String], unresponsive: [String] = [], log: @escaping Log) async throws {
+        await disconnect(names)
         if let light = try lightCheckpoint(checkpoint, of: names) {
             return try await light.rewind(unresponsive: unresponsive, log: log)
         }
@@ -113,6 +116,11 @@ extension Machines {
     public func removeCheckpoint(_ checkpoint: String, of names: [String], log: @escaping Log) async throws {
         if let light = try lightCheckpoint(checkpoint, of: names) { return try await light.remove() }
         try await each(drivers(names)) { try $0.removeCheckpoint(checkpoint, $1) }
+    }
+
+    /// Ends the SSH connections that commands share.
+    public func disconnect(_ names: [String]) async {
+        _ = try? await mapConcurrently(names.compactMap { try? machine($0).ssh }) { await $0.endSharedConnection() }
     }
 
     // MARK: - Parts

@@ -9,6 +9,12 @@ import Migration
 /// QEMU sends all pages, then again and again those that have changed. When the machine pauses, it sends the rest, and waits until the
 /// disks have their new layers.
 struct MemoryCopy: Sendable {
+    enum Phase {
+        case firstRound, furtherRounds
+        /// QEMU has paused the machine by itself. Versions 7 and 10 do so after the first round, whatever their settings.
+        case paused
+    }
+
     private let stream: MigrationStream
     private let file: FileHandle
     private let pump: Pump
@@ -35,17 +41,14 @@ struct MemoryCopy: Sendable {
         }
     }
 
-    /// Waits until each page was sent once. Further rounds are slow then: they would take the processors from the other machines.
-    func waitForFirstRound() throws {
-        while true {
-            let progress = try stream.command("query-migrate")
-            let rounds = (progress["ram"] as? [String: Any])?["dirty-sync-count"] as? Int ?? 0
-            if progress["status"] as? String == "failed" { try pump.wait() }
-            guard ["setup", "active"].contains(progress["status"] as? String) else { return }
-            guard rounds < 2 else { break }
-            usleep(20_000)
-        }
+    /// Returns the present phase. Further rounds are slow: they would take the processors from the other machines.
+    func phase() throws -> Phase {
+        let progress = try stream.command("query-migrate")
+        if progress["status"] as? String == "failed" { try pump.wait() }
+        guard ["setup", "active"].contains(progress["status"] as? String) else { return .paused }
+        guard (progress["ram"] as? [String: Any])?["dirty-sync-count"] as? Int ?? 0 >= 2 else { return .firstRound }
         try stream.command("migrate-set-parameters", ["max-bandwidth": Self.lowSpeed])
+        return .furtherRounds
     }
 
     /// Sends the rest of a paused machine.

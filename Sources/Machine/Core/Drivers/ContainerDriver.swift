@@ -116,7 +116,7 @@ struct ContainerDriver: DomainDriver {
 
     func updateSwarmd(log: @escaping Log) async throws -> DriverConfiguration? {
         guard configuration.orchestrator == .swarmd else { return nil }
-        let program = try SwarmdDisk.find()
+        let program = try SwarmdDisk.find(for: store)
         guard program.digest != configuration.swarmdDigest else { return nil }
         log("Replacing swarmd...")
         let shell = SSHShell(client: client)

@@ -90,7 +90,8 @@ struct LibvirtDriver: DomainDriver {
         let base = try await resources.ensureBase(try ImageCache(store: store).image(digest: digest)) { _ in }
         var driver = self
         if configuration.orchestrator == .swarmd, configuration.swarmdDigest == nil {
-            driver.configuration.swarmdDigest = try await resources.ensureSwarmdVolume(try SwarmdDisk.find()) { _ in }.digest
+            driver.configuration.swarmdDigest = try await resources.ensureSwarmdVolume(try SwarmdDisk.find(for: store)) { _ in }
+                .digest
         }
         return try await host.perform { [driver] connection in
             let xml = try driver.domainXML(

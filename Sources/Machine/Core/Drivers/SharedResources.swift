@@ -18,7 +18,7 @@ struct SharedResources: Sendable {
     func find(for request: CreateRequest) throws -> (image: GuestImage, swarmdDisk: SwarmdDisk?) {
         return (
             try ImageCache(store: store).guestImage(digest: request.image),
-            request.orchestrator == .swarmd ? try SwarmdDisk.find() : nil
+            request.orchestrator == .swarmd ? try SwarmdDisk.find(for: store) : nil
         )
     }
 

@@ -14,6 +14,8 @@ public struct SSHClient: Sendable {
     public var knownHosts: URL
     /// True if commands share one connection. A login takes an emulated processor half a second.
     public var sharesConnection = false
+    /// True for a machine of libvirt. Its logins prefer X25519, because the default key exchange of OpenSSH 9 takes up to 0.3 s.
+    private let isLocal: Bool
     var program = "ssh"
     /// The number of attempts to connect, and the pause between them.
     var attempts = 3
@@ -31,6 +33,7 @@ public struct SSHClient: Sendable {
         user = configuration.sshUser
         host = configuration.ipAddress
         port = configuration.sshPort
+        isLocal = configuration.domainUUID != nil
         // While a machine is being created, its folder has another name. The path is missing in old stores, and outdated if the store
         // was moved.
         let ownKey = folder.appending(path: "id_rsa").path
@@ -91,7 +94,7 @@ public struct SSHClient: Sendable {
     /// - Throws: `MachineError.failed` if other users can read the key.
     public func command(_ words: [String] = []) throws -> Command {
         try checkKey()
-        let identity = identity.flatMap { ["-o", $0] }
+        let identity = (identity + (isLocal ? ["KexAlgorithms=^curve25519-sha256"] : [])).flatMap { ["-o", $0] }
         return Command(
             program, Self.options(knownHosts: [knownHosts]) + ["\(user)@\(host)"] + identity + ["-p", String(port)] + words)
     }
@@ -113,17 +116,20 @@ public struct SSHClient: Sendable {
             ["-E", log.path, "-o", "LogLevel=VERBOSE", "-o", "ConnectionAttempts=1"] + sharingOptions + command.arguments
         command.input = isLong ? Data(remote.utf8) + (input ?? Data()) : input
         let deadline = timeout.map { SuspendingClock.now + $0 }
-        let isConnected = await hasSharedConnection()
+        // If the shared connection is broken, ssh logs in by itself.
+        let mayBeConnected = socket.map { FileManager.default.fileExists(atPath: $0.path) } ?? false
         var attempt = 0
         while true {
             attempt += 1
             command.timeout = deadline.map { max($0 - SuspendingClock.now, .milliseconds(1)) }
             let result = try await command.run(output: output)
             // The remote command can have this status, too.
-            guard result.status == 255, !isConnected else { return result }
+            guard result.status == 255 else { return result }
             let reader = try? FileHandle(forReadingFrom: log)
             let text = String(decoding: (try? reader?.read(upToCount: 1 << 16)) ?? Data(), as: UTF8.self)
-            guard let failure = SSHFailure(host: host, log: text, knownHosts: knownHosts) else { return result }
+            // A command on the shared connection logs nothing.
+            guard !(mayBeConnected && text.isEmpty), let failure = SSHFailure(host: host, log: text, knownHosts: knownHosts)
+            else { return result }
             guard !failure.isFinal, attempt < attempts else { throw failure }
             try? FileManager.default.removeItem(at: log)
             try await Task.sleep(for: pause)
@@ -190,22 +196,15 @@ extension SSHClient {
             .flatMap { ["-o", $0] }
     }
 
-    /// Returns true if the shared connection works. Ends it otherwise, because the machine may have been restarted or rewound.
-    private func hasSharedConnection() async -> Bool {
-        guard let socket, FileManager.default.fileExists(atPath: socket.path) else { return false }
-        // Without the connection, the command fails instead of logging in.
-        guard var command = try? command(["true"]) else { return false }
-        command.arguments = sharingOptions + ["-o", "ProxyCommand=false"] + command.arguments
-        command.timeout = .seconds(5)
-        if (try? await command.run())?.succeeded == true { return true }
-        await endSharedConnection()
-        return false
-    }
-
-    /// Ends the shared connection as soon as its present commands have ended.
+    /// Ends the shared connection as soon as its present commands have ended. A machine whose memory is saved or restored must have none,
+    /// because it would neither answer nor refuse it.
     public func endSharedConnection() async {
-        guard let socket, FileManager.default.fileExists(atPath: socket.path), var command = try? command() else { return }
-        command.arguments = sharingOptions + ["-O", "stop"] + command.arguments
+        var client = self
+        client.sharesConnection = true
+        guard let socket = client.socket, FileManager.default.fileExists(atPath: socket.path), var command = try? command() else {
+            return
+        }
+        command.arguments = client.sharingOptions + ["-O", "stop"] + command.arguments
         command.timeout = .seconds(5)
         _ = try? await command.run()
         try? FileManager.default.removeItem(at: socket)

@@ -25,9 +25,11 @@ struct Provisioner: Sendable {
         try machine.certificates.copyClientFiles(to: machine.folder)
         let names = options.auth.serverNames + [configuration.ipAddress, machine.name, "localhost", "127.0.0.1"]
         var seen = Set<String>()
+        // Other hosts, and the images of classic Swarm, may have software of any age.
+        let algorithm: KeyAlgorithm = machine.driver.managesLogin && !options.swarm.isMaster ? .ecdsa : .rsa
         try machine.certificates.makeServerFiles(
             in: machine.folder, machine: machine.name, names: names.filter { seen.insert($0).inserted },
-            isClient: options.swarm.isMaster)
+            isClient: options.swarm.isMaster, algorithm: algorithm)
     }
 
     /// Reads the files that ``configure(_:)`` changes.

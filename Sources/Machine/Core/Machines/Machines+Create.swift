@@ -72,7 +72,7 @@ extension Machines {
     ///
     /// - Throws: `MachineError.failed` if swarmd is missing or unusable.
     public func check(_ orchestrator: Orchestrator) throws {
-        if orchestrator == .swarmd { _ = try SwarmdDisk.find() }
+        if orchestrator == .swarmd { _ = try SwarmdDisk.find(for: store) }
     }
 
     private func configuration(for request: CreateRequest, kind: DriverKind) throws -> HostConfiguration {

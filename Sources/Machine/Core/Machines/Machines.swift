@@ -155,7 +155,7 @@ extension Machines {
 
     /// Returns the machines whose swarmd differs from the one on this computer. Returns none if this computer has no swarmd.
     public func withOtherSwarmd(among names: [String]) async -> [String] {
-        guard let present = try? SwarmdDisk.find().digest else { return [] }
+        guard let present = try? SwarmdDisk.find(for: store).digest else { return [] }
         var others: [String] = []
         for name in names {
             if let running = try? await machine(name).driver.runningSwarmd(), running != present { others.append(name) }

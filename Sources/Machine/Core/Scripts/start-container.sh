@@ -22,17 +22,26 @@ if [ -e identity ]; then
     mount -t overlay -o lowerdir=/,upperdir=root,workdir=work overlay /media
     [ ! -d swarmd ] || mount --bind swarmd /media/usr/lib/swarmd
     hosts=$(grep -Ev '^(127\.0\.[01]\.1|::1)[[:space:]]' /media/etc/hosts || :)
+    # Each process delays the start, so most files need only one.
+    public='' mask=$(umask)
     while read -r mode owner path content; do
-        id -- "$owner" >/dev/null 2>&1 || { echo "the guest image has no user \"$owner\": use \"docker\"" >&2; exit 1; }
+        [ "$owner" = root ] || id -- "$owner" >/dev/null 2>&1 ||
+            { echo "the guest image has no user \"$owner\": use \"docker\"" >&2; exit 1; }
         folder=/media${path%/*}
         if ! [ -d "$folder" ]; then
             mkdir -p "$folder"
             [ "$owner" = root ] || { chown "$owner:" "$folder"; chmod 700 "$folder"; }
         fi
-        (umask 077; printf %s "$content" | base64 -d >"/media$path")
-        chown "$owner:" "/media$path"
-        chmod "$mode" "/media$path"
+        umask 077
+        base64 -d >"/media$path" <<END
+$content
+END
+        umask "$mask"
+        [ "$owner" = root ] || chown "$owner:" "/media$path"
+        if [ "$mode" = 644 ]; then public="$public /media$path"; else chmod "$mode" "/media$path"; fi
     done <identity
+    # shellcheck disable=SC2086 # a list of paths without spaces
+    chmod 644 $public
     [ -z "$hosts" ] || echo "$hosts" >>/media/etc/hosts
     umount -R /media
     rm identity

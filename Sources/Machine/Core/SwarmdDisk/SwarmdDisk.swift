@@ -19,9 +19,12 @@ struct SwarmdDisk: Sendable, Equatable {
     /// Finds program and recipe, and checks that a machine can run the program.
     ///
     /// The program is `$SWARMLAB_SWARMD`, or else `swarmd` next to this program or in `../lib/swarmlab`.
-    /// - Parameter started: the name under which this program was called.
+    /// - Parameters:
+    ///   - store: remembers the digest.
+    ///   - started: the name under which this program was called.
     /// - Throws: `MachineError.failed` with a remedy.
     static func find(
+        for store: MachineStore? = nil,
         environment: [String: String] = ProcessInfo.processInfo.environment, started: String? = CommandLine.arguments.first
     ) throws -> SwarmdDisk {
         guard let binary = try findBinary(environment: environment, started: started) else {
@@ -42,10 +45,15 @@ struct SwarmdDisk: Sendable, Equatable {
         guard let recipe = ImageRecipe.findFolder("swarmd") else {
             throw MachineError.failed("cannot find images/swarmd: set SWARMLAB_IMAGES to the folder with the recipes")
         }
-        var hash = SHA256()
-        hash.update(data: Data(try ImageRecipe.digest(of: recipe).utf8))
-        hash.update(data: program)
-        return SwarmdDisk(binary: binary, recipe: recipe, digest: hash.finalize().prefix(6).hexadecimal)
+        let recipeDigest = try ImageRecipe.digest(of: recipe)
+        func compute() -> String {
+            var hash = SHA256()
+            hash.update(data: Data(recipeDigest.utf8))
+            hash.update(data: program)
+            return hash.finalize().prefix(6).hexadecimal
+        }
+        let digest = store.map { FileDigests(cache: $0.cache).digest(of: binary, context: recipeDigest, compute: compute) }
+        return SwarmdDisk(binary: binary, recipe: recipe, digest: digest ?? compute())
     }
 
     private static func findBinary(environment: [String: String], started: String?) throws -> URL? {

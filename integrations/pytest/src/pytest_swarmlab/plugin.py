@@ -26,6 +26,7 @@ kept = pytest.StashKey["Swarm"]()
 started = pytest.StashKey[float]()
 current = pytest.StashKey["Swarm"]()
 differences = pytest.StashKey[set[str]]()
+description = pytest.StashKey[dict[str, Any]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -36,7 +37,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
     group.addoption("--swarmlab-spares", type=int, default=1, metavar="N", help="swarms to prepare while another is tested (default: 1)")
     group.addoption(
-        "--swarmlab-orchestrator", choices=["swarmd", "engine"], help="engine is Docker's own Swarm mode (default: that of the lab file)"
+        "--swarmlab-orchestrator",
+        choices=["swarmd", "engine"],
+        help="engine is Docker's own Swarm mode (default: that of the lab file, then $LAB_TEST_ORCHESTRATOR)",
     )
     group.addoption("--swarmlab-faithful", action="store_true", help="make swarmd fail where Docker's Swarm mode fails, and as slowly")
     group.addoption("--swarmlab-steps", action="store_true", help="run the steps of the lab file on each new swarm, before the tests")
@@ -49,6 +52,41 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         choices=["report", "checkpoint"],
         default="report",
         help="after a failed test: report it, or save all machines in a checkpoint, keep the swarm, and print how to return (default: report)",
+    )
+
+
+def describe(config: pytest.Config) -> dict[str, Any]:
+    """Returns what `lab validate` says about the lab file; nothing if that fails, which the fixture reports."""
+    file = config.getoption("--swarmlab")
+    if description not in config.stash:
+        config.stash[description] = {}
+        if file:
+            from .commands import CommandFailed, run
+
+            with suppress(CommandFailed, OSError):
+                config.stash[description] = json.loads(run("lab", "validate", "--format", "json", str(config.invocation_params.dir / file)))
+    return config.stash[description]
+
+
+def chosen_orchestrator(config: pytest.Config) -> str | None:
+    name: str | None = config.getoption("--swarmlab-orchestrator") or describe(config).get("testOrchestrator")
+    return name
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Says whose timeouts decide on the times that the tests measure."""
+    config = session.config
+    reporter = config.pluginmanager.get_plugin("terminalreporter")
+    if reporter is None or not describe(config):
+        return
+    if chosen_orchestrator(config) == "engine":
+        reporter.write_line("swarmlab: times are those of Docker's Swarm mode")
+        return
+    is_faithful = config.getoption("--swarmlab-faithful") or describe(config).get("faithful")
+    timeouts = "Docker's" if is_faithful else "its own, shorter"
+    reporter.write_line(
+        f"swarmlab: times are those of swarmd with {timeouts} timeouts; LAB_TEST_ORCHESTRATOR=engine measures Docker's Swarm mode"
     )
 
 
@@ -81,7 +119,7 @@ def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     catches = threading.current_thread() is threading.main_thread() and signal.getsignal(signal.SIGTERM) == signal.SIG_DFL
     if catches:
         signal.signal(signal.SIGTERM, signal.default_int_handler)
-    orchestrator = request.config.getoption("--swarmlab-orchestrator")
+    orchestrator = chosen_orchestrator(request.config)
     start = ["run", "--keep"] if request.config.getoption("--swarmlab-steps") else ["up"]
     if request.config.getoption("--swarmlab-faithful"):
         start.append("--faithful")
@@ -156,22 +194,13 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
     yield
     if token:
         terminalreporter.write_line(f"::{token}::")
-    if file and not config.getoption("--swarmlab-steps") and (count := count_steps(str(config.invocation_params.dir / file))):
+    if file and not config.getoption("--swarmlab-steps") and (count := describe(config).get("steps")):
         terminalreporter.write_line(f"swarmlab: skipped the {count} steps of {file}; --swarmlab-steps runs them before the tests")
     if found := config.stash.get(differences, set()):
         terminalreporter.write_line("swarmlab: swarmd was more forgiving than Docker's Swarm mode in these tests:")
         for case in sorted(found):
             terminalreporter.write_line(f"  - {case}.")
         terminalreporter.write_line("To test without this help, add --swarmlab-faithful, or put faithful: true in the lab file.")
-
-
-def count_steps(file: str) -> int:
-    from .commands import CommandFailed, run
-
-    try:
-        return int(json.loads(run("lab", "validate", "--format", "json", file))["steps"])
-    except (CommandFailed, OSError):
-        return 0
 
 
 def add_evidence(report: pytest.TestReport, swarm: Swarm, config: pytest.Config, seconds: float) -> None:

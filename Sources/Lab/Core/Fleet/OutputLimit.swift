@@ -8,6 +8,9 @@ package final class OutputLimit: Sendable {
         package var description: String { "the command printed more than \(bytes) bytes" }
     }
 
+    /// The most bytes that one step, or one machine in `lab exec`, may print.
+    static let standard = 32 << 20
+
     private let bytes: Int
     private let count = Atomic(0)
 

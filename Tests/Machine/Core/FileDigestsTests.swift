@@ -19,6 +19,18 @@ import Testing
         #expect(digest("e") == "e")
     }
 
+    @Test func `the digest of a folder follows its files`() throws {
+        let folder = try TemporaryFolder()
+        let (digests, files) = (FileDigests(cache: folder.url), ["a", "b"].map { folder.url.appending(path: $0) })
+        for file in files { try Data().write(to: file) }
+        func digest(_ computed: String, of count: Int) -> String {
+            digests.digest(of: folder.url, files: Array(files.prefix(count)), now: .distantFuture) { computed }
+        }
+        #expect([digest("a", of: 1), digest("b", of: 2), digest("c", of: 2)] == ["a", "b", "b"])
+        try Data("changed".utf8).write(to: files[1])
+        #expect(digest("d", of: 2) == "d")
+    }
+
     @Test func `the digest of a file that has just changed is not kept`() throws {
         let folder = try TemporaryFolder()
         let (digests, file, now) = (FileDigests(cache: folder.url), folder.url.appending(path: "program"), Date())

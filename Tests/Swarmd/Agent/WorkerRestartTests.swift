@@ -171,8 +171,12 @@ struct WorkerRestartTests {
             await signals.next()
             _ = await fixture.worker.nextStatuses(limit: 10)
             await fixture.engine.end(task.id, code: 1)
-            await signals.next()
-            #expect(await fixture.worker.nextStatuses(limit: 10).map(\.status.state) == [.failed])
+            // The worker may report the running task once more before it notices the end.
+            var states: [TaskState] = []
+            while states.allSatisfy({ $0 == .running }), await signals.next() != nil {
+                states = await fixture.worker.nextStatuses(limit: 10).map(\.status.state)
+            }
+            #expect(states == [.failed])
         }
     }
 }

@@ -181,7 +181,8 @@ struct Provisioner: Sendable {
         let client = try EngineClient(endpoint)
         let failure = "Unable to verify the Docker daemon is listening: "
         var nextCheck = SuspendingClock.now + .seconds(3)
-        let outcome = try await poll(timeout: timeout, every: .milliseconds(100)) {
+        // A light machine is ready within two seconds, and refuses connections until then.
+        let outcome = try await poll(timeout: timeout, every: .milliseconds(self.configuration.isContainer ? 25 : 100)) {
             do {
                 // Each attempt begins with a new TLS handshake, which can take many seconds on an emulated processor.
                 guard let mirror = configuration?.mirror else {

@@ -38,7 +38,7 @@ public struct ImageCache: Sendable {
     /// All built images, newest first.
     public func entries() throws -> [Entry] {
         let current = try ImageRecipe.Kind.allCases.reduce(into: [ImageRecipe.Kind: String]()) {
-            $0[$1] = try ImageRecipe.find($1)?.digest()
+            $0[$1] = try ImageRecipe.find($1)?.digest(rememberedIn: store)
         }
         return [folder, packaged].compactMap(\.self).flatMap { folder in
             let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
@@ -60,7 +60,7 @@ public struct ImageCache: Sendable {
     /// - Returns: nil if it has not been built.
     package func current(_ kind: ImageRecipe.Kind) throws -> (digest: String, folder: URL)? {
         if let recipe = ImageRecipe.find(kind) {
-            let digest = try recipe.digest()
+            let digest = try recipe.digest(rememberedIn: store)
             return built(kind, digest).map { (digest, $0) }
         }
         return try entries().first { $0.kind == kind }.map { ($0.digest, $0.folder) }

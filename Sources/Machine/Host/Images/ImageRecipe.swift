@@ -51,6 +51,13 @@ public struct ImageRecipe: Sendable {
     /// The first 12 hexadecimal digits of the SHA-256 of every file's path, mode and content.
     public func digest() throws -> String { try Self.digest(of: folder) }
 
+    /// The same digest, without reading files that have not changed. A recipe may contain a large program.
+    func digest(rememberedIn store: MachineStore) throws -> String {
+        let names = FileManager.default.enumerator(atPath: folder.path)?.compactMap { $0 as? String } ?? []
+        let files = names.sorted().map { folder.appending(path: $0, directoryHint: .notDirectory) }
+        return try FileDigests(cache: store.cache).digest(of: folder, files: files, compute: digest)
+    }
+
     package static func digest(of folder: URL) throws -> String {
         var hash = SHA256()
         let files = FileManager.default.enumerator(atPath: folder.path)?.compactMap { $0 as? String } ?? []

@@ -11,24 +11,36 @@ package struct FileDigests: Sendable {
 
     package init(cache: URL) { folder = cache.appending(path: "digests") }
 
-    /// Returns the former result of `compute` if neither the file nor `context` has changed since.
+    /// Returns the former result of `compute` if neither the files nor `context` have changed since.
     ///
-    /// - Parameter context: everything else on which the result depends.
-    package func digest(of file: URL, context: String, now: Date = Date(), compute: () throws -> String) rethrows -> String {
-        var status = stat()
-        guard stat(file.path, &status) == 0 else { return try compute() }
-        // Unlike the time of modification, programs cannot set the time of the last change.
-        let version =
-            "\(context) \(status.st_dev) \(status.st_ino) \(status.st_size) \(status.st_ctim.tv_sec).\(status.st_ctim.tv_nsec) "
-        let record = folder.appending(path: SHA256.hash(data: Data(file.path.utf8)).prefix(8).hexadecimal)
+    /// - Parameters:
+    ///   - subject: the file, or the folder of `files`.
+    ///   - context: everything else on which the result depends.
+    package func digest(
+        of subject: URL, files: [URL]? = nil, context: String = "", now: Date = Date(), compute: () throws -> String
+    ) rethrows -> String {
+        var (versions, lastChange) = ([context], 0)
+        for file in files ?? [subject] {
+            var status = stat()
+            guard stat(file.path, &status) == 0 else { return try compute() }
+            // Unlike the time of modification, programs cannot set the time of the last change.
+            let change = status.st_ctim
+            versions.append("\(file.path) \(status.st_dev) \(status.st_ino) \(status.st_size) \(change.tv_sec).\(change.tv_nsec)")
+            lastChange = max(lastChange, change.tv_sec)
+        }
+        let (record, version) = (
+            folder.appending(path: Self.hash(subject.path)), Self.hash(versions.joined(separator: "\0")) + " "
+        )
         if let known = try? String(contentsOf: record, encoding: .utf8), known.hasPrefix(version), known.hasSuffix("\n") {
             return String(known.dropFirst(version.count).dropLast())
         }
         let digest = try compute()
-        guard now.timeIntervalSince1970 - Double(status.st_ctim.tv_sec) > Self.settlingTime else { return digest }
+        guard now.timeIntervalSince1970 - Double(lastChange) > Self.settlingTime else { return digest }
         // The cache may be read-only. It is not created here, because its owner decides on its permissions.
         mkdir(folder.path, 0o755)
         try? Data((version + digest + "\n").utf8).write(to: record, options: .atomic)
         return digest
     }
+
+    private static func hash(_ text: String) -> String { SHA256.hash(data: Data(text.utf8)).prefix(16).hexadecimal }
 }

@@ -109,6 +109,24 @@ import Testing
         #expect(fixture.fleet.calls.isEmpty)
     }
 
+    @Test func `a lab file can still follow the dashes`() async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        #expect(await fixture.lab("run", "--", try fixture.file(Self.lab)).output.contains("1 steps, 1 passed"))
+    }
+
+    @Test func `the run after a killed one does not inherit its settings`() async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        let file = try fixture.file(Self.lab)
+        _ = await fixture.lab("up", file, "--orchestrator", "engine")
+        var state = try fixture.store.loadUp("r")
+        state.isTemporary = true
+        try fixture.store.save(state)
+        #expect(await fixture.lab("run", file, "--format", "json").output.contains(#""orchestrator":"swarmd""#))
+        #expect(fixture.fleet.names.isEmpty)
+    }
+
     @Test func `the command does not run after a failed step`() async throws {
         let fixture = try CommandLineFixture(FakeFleet { _, _ in CommandResult(status: 4) })
         defer { fixture.end() }

@@ -86,9 +86,9 @@ struct Run: LabVerb {
     mutating func validate() throws {
         if let step, (try? Pattern(step)) == nil { throw ValidationError("--step: \"\(step)\" is not a regular expression") }
         // `lab run --each 'tests/*.sh' lab.yaml`
-        if lab == nil, each.count > 1, let last = each.last?.lowercased(), last.hasSuffix(".yaml") || last.hasSuffix(".yml") {
-            lab = each.removeLast()
-        }
+        if lab == nil, each.count > 1, each.last.map(Self.isLabFile) == true { lab = each.removeLast() }
+        // `lab run --each a.sh b.sh -- lab.yaml`
+        if lab == nil, command.count == 1, !each.isEmpty || Self.isLabFile(command[0]) { lab = command.removeLast() }
         if !each.isEmpty, step != nil { throw ValidationError("--each needs all steps of the lab, so leave --step out") }
         if !command.isEmpty, step != nil { throw ValidationError("A command needs all steps of the lab, so leave --step out") }
         if !command.isEmpty, !each.isEmpty { throw ValidationError("Give either --each or a command after --") }
@@ -97,12 +97,15 @@ struct Run: LabVerb {
         }
     }
 
+    private static func isLabFile(_ word: String) -> Bool { [".yaml", ".yml"].contains(where: word.lowercased().hasSuffix) }
+
     func run() async throws {
         defer { self.options.removeUnusedInstance() }
         let topology = try options.find(lab).topology
         try options.refuseWithinRun(of: topology.name, "run")
-        // The lab of a killed run is about to be removed.
-        let isUp = try options.store.load(topology.name)?.isTemporary == false
+        // Single steps need what the others have left.
+        if from == nil, step == nil { try await removeAbandoned(topology.name) }
+        let isUp = try options.store.load(topology.name) != nil
         var up = up
         if !isUp, !topology.namesOrchestrator { up.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator() }
         let engines = try up.engines()
@@ -118,6 +121,16 @@ struct Run: LabVerb {
         }
         Terminal.write("\n" + reports.map { summary($0) + "\n" }.joined(), to: format == .json ? .errors : .output)
         try finish(reports)
+    }
+
+    /// Removes the lab of a killed run, before the new one takes over its settings.
+    private func removeAbandoned(_ name: String) async throws {
+        guard try options.store.load(name)?.isTemporary == true else { return }
+        let lock = try options.store.lock(name)
+        defer { lock.release() }
+        let progress = ProgressPrinter(file: name, stream: format == .json ? .errors : .output)
+        defer { progress.finish() }
+        try await LabDown(name, fleet: options.fleet(), store: options.store) { progress($0) }.runIfAbandoned()
     }
 
     private func finish(_ reports: [RunReport]) throws {

@@ -42,10 +42,6 @@ public struct LabRun: Sendable {
         try checkCommand()
         try await fetchEngines()
         await lab.store.endRun(of: lab.name)
-        // Single steps need what the others have left.
-        if options.from == nil, options.runner.only == nil {
-            try await LabDown(lab.name, fleet: lab.fleet, store: lab.store, events: lab.events).runIfAbandoned()
-        }
         let wasUp = try lab.store.load(lab.name) != nil
         var lab = lab
         lab.isTemporary = !wasUp && !options.keepsLab && !options.up.keepsOnFailure && !options.runner.failures.savesMachines

@@ -403,7 +403,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `run removes the lab of a killed run, unless lab up has adopted it`(isAdopted: Bool) async throws {
+    func `the lab of a killed run is removed, unless lab up has adopted it`(isAdopted: Bool) async throws {
         let fixture = LabFixture()
         defer { fixture.end() }
         let lab = try fixture.workspace(withSteps)
@@ -413,7 +413,7 @@ import Testing
         _ = try await LabUp(lab).run()
         try lab.store.save(#require(during.withLock { $0 }))
         if isAdopted { _ = try await LabUp(lab).run() }
-        #expect(try await LabRun(lab).run().exitStatus == 0)
+        try await LabDown(lab.name, fleet: lab.fleet, store: lab.store).runIfAbandoned()
         #expect(fixture.fleet.names == (isAdopted ? ["a"] : []))
     }
 

@@ -1,5 +1,6 @@
 """Labs and a class on two other computers, as their user runs them on a laptop without libvirt."""
 
+import json
 import os
 import re
 import subprocess
@@ -58,10 +59,19 @@ def test_a_lab_goes_to_a_host_and_looks_as_if_it_were_here(tmp_path: Path) -> No
     script = 'eval "$(lab env x)" && docker node ls --format "{{.Hostname}} {{.Status}}"'
     docker = subprocess.run(["bash", "-c", script], capture_output=True, text=True, timeout=PATIENCE, check=True)
     assert docker.stdout.strip() == "manager-1 Ready"
+    variables = os.environ | json.loads(lab("env", "x", "--format", "json"))
+    assert "manager-1" in subprocess.check_output(["docker", "node", "ls"], env=variables, text=True, timeout=PATIENCE)
     (tmp_path / "config").write_text(lab("ssh-config", "x"))
     ssh = ["ssh", "-F", str(tmp_path / "config"), "manager-1", "hostname"]
     assert subprocess.run(ssh, capture_output=True, text=True, timeout=PATIENCE, check=True).stdout.strip() == "manager-1"
     lab("down", "x")
+    assert "root@big1" not in lab("ls")
+
+
+def test_a_command_runs_on_the_host_with_the_files_of_the_laptop(tmp_path: Path) -> None:
+    (tmp_path / "lab.yaml").write_text("{name: y, managers: 1}")
+    (tmp_path / "test.sh").write_text("lab reset; docker node ls; exit 5")
+    assert "Leader" in lab("run", "--host", "root@big1", "--", "sh", "-e", "test.sh", folder=tmp_path, status=5)
     assert "root@big1" not in lab("ls")
 
 

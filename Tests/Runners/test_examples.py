@@ -11,7 +11,7 @@ from harness import sh
 EXAMPLES = Path(__file__).resolve().parents[2] / "integrations/examples"
 FILES = {"go": "shop_test.go", "node": "shop.test.js", "molecule": "molecule/default/molecule.yml"}
 # Text that a runner prints only after its last test has passed.
-PASSED = {"go": r"ok\s+example.com/shop", "node": r"pass 2", "molecule": r"cleanup: Executed: Successful"}
+PASSED = {"go": r"ok\s+example.com/shop", "node": r"pass 2", "molecule": r"cleanup.*Executed: Successful"}
 
 
 @pytest.fixture(autouse=True)

@@ -91,6 +91,15 @@ steps:
     assert Path("report.xml").read_text().count('<testsuite name="matrix (Docker 2') == 2
 
 
+def test_a_command_runs_once_for_each_engine() -> None:
+    Path("lab.yaml").write_text("{name: engines, managers: 1}")
+    output = sh("lab run --engine-version 26,28 -- sh -c 'docker version --format {{.Server.Version}} | grep ^28 || exit 9'", status=9)
+    assert [line.split(":")[0] for line in output.splitlines()[-2:]] == [
+        'Lab "engines" FAILED with Docker 26',
+        'Lab "engines" passed with Docker 28',
+    ]
+
+
 def test_an_upgrade_fails_if_too_many_requests_do() -> None:
     Path("lab.yaml").write_text("""
 name: alone

@@ -65,6 +65,8 @@ ROWS: list[tuple[str, Callable[[Swarm, Machine], object], str]] = [
     ("tasks", lambda _, m: Task("gone", m, "0123456789ab", strict=False).fail("true"), "does not answer"),
     ("deploy", lambda s, _: deploy(s), "can't open '/nothing'"),
     ("watch", lambda s, m: during(s.watch(f"http://{m.ip}:8099/")), "no answer"),
+    ("writes", lambda s, _: during(s.writes("true", "true")), "acknowledged writes are lost"),
+    ("writes", lambda s, _: during(s.writes("false", "true", timeout=1)), "no write was acknowledged"),
     ("partition", lambda s, m: during(s.partition("worker-1", m, within=1)), "has not lasted"),
     ("partition", lambda s, m: during(s.partition(m, m)), "changes nothing"),
     ("block", lambda s, _: during(s.block("worker-1", "4789/udp", within=1)), "has not lasted"),

@@ -108,15 +108,17 @@ def test_the_command_has_the_terminal_and_cleans_up_after_ctrl_c() -> None:
 
 
 def test_exec_outlives_a_power_failure_of_its_machine() -> None:
-    """Commands share a connection, which docker-machine breaks without telling lab."""
+    """Commands share a connection, which docker-machine breaks without telling lab. No command runs twice."""
     run(
         """
         lab exec --on worker-1 -- true
         lab exec --on worker-1 -- 'echo once >>count; exit 255' || test $? = 255
+        lab exec --on worker-1 -- 'echo cut >>count; sudo pkill -KILL -f "^sshd(-session)?: docker"; sleep 5' || test $? = 255
+        lab exec --on worker-1 -- true
         docker-machine kill worker-1
         lab exec --on worker-1 --format json -- true | grep '"exit":255'
         docker-machine start worker-1
-        test "$(lab exec --on worker-1 -- cat count)" = 'worker-1 | once'
+        test "$(lab exec --on worker-1 -- 'xargs <count')" = 'worker-1 | once cut'
         """
     )
 

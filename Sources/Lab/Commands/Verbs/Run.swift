@@ -5,7 +5,6 @@ import LabFile
 import Synchronization
 
 struct Run: LabVerb {
-    enum Format: String, ExpressibleByArgument, CaseIterable { case text, json }
     enum FailureAction: String, ExpressibleByArgument, CaseIterable { case report, checkpoint }
 
     static let configuration = CommandConfiguration(
@@ -48,7 +47,7 @@ struct Run: LabVerb {
     var onFailure = FailureAction.report
 
     @Option(help: "Output format: text, or json with one object per line, while all other messages go to standard error.")
-    var format = Format.text
+    var format = OutputFormat.text
 
     @Option(
         parsing: .upToNextOption,

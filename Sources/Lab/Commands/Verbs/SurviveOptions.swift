@@ -84,7 +84,7 @@ struct SurviveOptions: ParsableArguments {
     var summary: String?
 
     @Option(help: "Output format: text, or json, while all other messages go to standard error. (default: text)")
-    var format: Run.Format?
+    var format: OutputFormat?
 
     func validate() throws {
         let given: [(String, Any?)] = [

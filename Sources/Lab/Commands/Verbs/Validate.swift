@@ -9,7 +9,7 @@ struct Validate: AsyncParsableCommand {
     @OptionGroup var options: LabOptions
 
     @Option(help: "Output format: text, or json with the keys name, steps, strict, faithful and testOrchestrator.")
-    var format = Run.Format.text
+    var format = OutputFormat.text
 
     @Argument(help: "The lab file.", completion: .file(extensions: ["yaml", "yml"]))
     var file: String?

@@ -115,6 +115,14 @@ import Testing
         #expect(await fixture.lab("run", "--", try fixture.file(Self.lab)).output.contains("1 steps, 1 passed"))
     }
 
+    @Test func `the name of a lab can still follow the dashes`() async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        _ = await fixture.lab("up", try fixture.file(Self.lab))
+        #expect(await fixture.lab("run", "--", "r").output.contains("1 steps, 1 passed"))
+        #expect(await fixture.lab("run", "--", "no-such-program").status == 127)
+    }
+
     @Test func `the run after a killed one does not inherit its settings`() async throws {
         let fixture = try CommandLineFixture()
         defer { fixture.end() }

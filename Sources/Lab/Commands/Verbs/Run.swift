@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import LabCore
 import LabFile
+import Processes
 import Synchronization
 
 struct Run: LabVerb {
@@ -87,13 +88,18 @@ struct Run: LabVerb {
         // `lab run --each 'tests/*.sh' lab.yaml`
         if lab == nil, each.count > 1, each.last.map(Self.isLabFile) == true { lab = each.removeLast() }
         // `lab run --each a.sh b.sh -- lab.yaml`
-        if lab == nil, command.count == 1, !each.isEmpty || Self.isLabFile(command[0]) { lab = command.removeLast() }
+        if lab == nil, command.count == 1, !each.isEmpty || isLab(command[0]) { lab = command.removeLast() }
         if !each.isEmpty, step != nil { throw ValidationError("--each needs all steps of the lab, so leave --step out") }
         if !command.isEmpty, step != nil { throw ValidationError("A command needs all steps of the lab, so leave --step out") }
         if !command.isEmpty, !each.isEmpty { throw ValidationError("Give either --each or a command after --") }
         if try up.engines().count > 1, keep || checkpointSteps || from != nil || onFailure == .checkpoint || up.keepOnFailure {
             throw ValidationError("Each --engine-version needs new machines, so the lab cannot stay up: give one version")
         }
+    }
+
+    /// Returns true if the only word after `--` names a lab, and no program.
+    private func isLab(_ word: String) -> Bool {
+        Self.isLabFile(word) || Command.path(of: word) == nil && (try? options.find(word)) != nil
     }
 
     private static func isLabFile(_ word: String) -> Bool { [".yaml", ".yml"].contains(where: word.lowercased().hasSuffix) }

@@ -143,7 +143,7 @@ def test_without_internet_the_cache_and_then_stand_ins_answer(hub: DockerHub, ca
         # The second pull did not try again.
         assert "cannot be reached (it does not answer)" in sh("cat $MACHINE_STORAGE_PATH/registry/*/registry.log")
         (tmp_path / "x.yaml").write_text("name: x\nmachines: {m1: none}\n")
-        assert "swarmlab/shop, traefik/whoami, whoami, xataz/nginx are Swarmlab's stand-ins" in sh(f"lab run {tmp_path}/x.yaml")
+        assert "traefik/whoami, whoami, xataz/nginx are Swarmlab's stand-ins" in sh(f"lab run {tmp_path}/x.yaml")
     deadline = time.monotonic() + 120
     while on("n1", "docker run --rm -q --pull always hello-world") != "public":
         assert time.monotonic() < deadline, "the registry does not notice that the internet is back"

@@ -37,6 +37,8 @@ def test_a_taken_port_is_named(port: int, command: str, message: str) -> None:
 @pytest.mark.parametrize(("port", "target"), [(27315, "the image registry"), (53, "this computer's name server")])
 def test_a_firewall_is_named_with_a_fix_that_works(port: int, target: str, tmp_path: Path) -> None:
     (tmp_path / "x.yaml").write_text("name: x\nmachines: {m1: none}\n")
+    # With its first network, libvirt puts its own rules before all others.
+    sh("machine create n1; machine rm -y n1")
     with dropping(f"! -i lo -p tcp --dport {port}"):
         output = sh(f"lab up {tmp_path}/x.yaml", fails=True)
         assert f"a firewall of this computer keeps the machines from reaching {target}" in output

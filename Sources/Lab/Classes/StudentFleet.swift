@@ -65,6 +65,12 @@ struct StudentFleet: Fleet {
     }
     func hostEnvironment(with variables: [String: String]) -> [String: String] { fleet.hostEnvironment(with: variables) }
     func standInNotice(for order: ImageOrder) async -> String? { await fleet.standInNotice(for: order) }
+    func standInNotice(about machines: [String]) -> String? { fleet.standInNotice(about: machines) }
+    func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws {
+        try await fleet.prefetch(image, for: lab, order: order)
+    }
+    func reviveFolders(of name: String) async throws -> Bool { try await fleet.reviveFolders(of: name) }
+    var processor: String? { fleet.processor }
     func loadImages(_ archive: URL, for lab: String?) async throws -> [LoadedImage] {
         try await fleet.loadImages(archive, for: lab)
     }

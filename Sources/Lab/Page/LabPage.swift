@@ -16,10 +16,24 @@ public struct LabPage: Sendable {
         public var language = "en"
         /// True to guide through the exercises of the lab.
         public var hasLesson = false
+        /// The origin at which a forwarded port shows the page to its only user.
+        private(set) var forwardedOrigin: URL?
 
         public init() {}
 
-        public var isLocal: Bool { host == "localhost" || host == "::1" || host.hasPrefix("127.") }
+        /// True if only the user of this computer opens the page.
+        public var isLocal: Bool { forwardedOrigin != nil || host == "localhost" || host == "::1" || host.hasPrefix("127.") }
+
+        /// Serves the page in a container, whose ports 7000 and 8000 are forwarded to the user's computer.
+        ///
+        /// - Returns: false if the text is no address such as `http://localhost:7000`.
+        public mutating func forward(to origin: String) -> Bool {
+            guard let match = origin.lowercased().wholeMatch(of: #/\s*(https?://[a-z0-9.-]+(:[0-9]{1,5})?)/?\s*/#) else {
+                return false
+            }
+            (host, port, forwardedOrigin) = ("0.0.0.0", 7000, URL(string: String(match.1)))
+            return forwardedOrigin != nil
+        }
     }
 
     /// A lab with its shells, in the order of their tabs.
@@ -71,7 +85,7 @@ public struct LabPage: Sendable {
         let visit = PageVisit(state: desk.state, page: { await desk.page }, admit: { request, _ in await desk.admit(request) })
         let (servicePorts, sink) = AsyncStream<Int>.makeStream()
         let server = PageServer(
-            files: files, isOwnName: ownNames(), tls: tls,
+            files: files, isOwnName: ownNames(), tls: tls, isAllowedOrigin: { $0 == options.forwardedOrigin?.absoluteString },
             serve: { socket in
                 try await PageClient { entry, _ in ClassKey.areEqual(entry.key, key) ? .visit(visit) : .refused }.serve(socket)
             })
@@ -79,7 +93,7 @@ public struct LabPage: Sendable {
             let address = PageAddress(
                 scheme: options.credentials == nil ? "http" : "https", host: options.shownHost, port: port, key: key)
             try address.store(in: file)
-            await opened(address.text, servicePorts.first { _ in true } ?? 0)
+            await opened(options.forwardedOrigin.map { "\($0)/#\(key)" } ?? address.text, servicePorts.first { _ in true } ?? 0)
         }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await desk.run(first: first) }
@@ -117,7 +131,7 @@ extension LabPage.Options {
 
     /// Names and addresses at which browsers may reach the page.
     public var names: [String] {
-        var names: Set = ["127.0.0.1", "localhost", "::1", host]
+        var names: Set = ["127.0.0.1", "localhost", "::1", forwardedOrigin?.host() ?? host]
         if !isLocal {
             let name = ProcessInfo.processInfo.hostName
             names.formUnion([name, String(name.prefix { $0 != "." }), name + ".local"])

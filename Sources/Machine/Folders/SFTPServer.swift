@@ -9,15 +9,21 @@ package final class SFTPServer {
     private typealias Response = (kind: SFTPPacket.Kind, body: SFTPPacket)
 
     private let folder: ConfinedFolder
+    private let isReadOnly: Bool
     /// The descriptors that the client has opened, which are its handles. Folders have a stream of their entries.
     private var handles: [Int32: OpaquePointer?] = [:]
 
     private static let maxPacket = 256 << 10
     private static let maxHandles = 900
-    /// OpenSSH's extensions (its file PROTOCOL), with their versions.
-    private static let extensions = ["fsync": "1", "hardlink": "1", "posix-rename": "1", "statvfs": "2"]
+    /// OpenSSH's extensions (its file PROTOCOL), with their versions. Without `hardlink`, programs copy files: sshfs would show the two
+    /// names as different files.
+    private static let extensions = ["fsync": "1", "posix-rename": "1", "statvfs": "2"]
+    /// The requests that change nothing by themselves.
+    private static let reading: Set<SFTPPacket.Kind?> = [
+        .open, .opendir, .close, .read, .readdir, .stat, .lstat, .fstat, .readlink, .extended,
+    ]
 
-    package init(_ folder: ConfinedFolder) { self.folder = folder }
+    package init(_ folder: ConfinedFolder, isReadOnly: Bool = false) { (self.folder, self.isReadOnly) = (folder, isReadOnly) }
 
     deinit { for handle in handles.keys { close(handle) } }
 
@@ -55,6 +61,7 @@ package final class SFTPServer {
 
     /// Returns nil for a success without a result.
     private func perform(_ kind: SFTPPacket.Kind?, _ request: inout SFTPPacket) throws -> Response? {
+        guard !isReadOnly || Self.reading.contains(kind) else { throw Status.permissionDenied }
         switch kind {
         case .open: return try open(request.readString(), flags: request.readInteger(UInt32.self), request.readChanges())
         case .opendir: return try add(folder.open(request.readString(), flags: O_RDONLY | O_DIRECTORY), isFolder: true)
@@ -87,7 +94,6 @@ package final class SFTPServer {
     private func performExtension(_ request: inout SFTPPacket) throws -> Response? {
         switch String(decoding: try request.readString(), as: UTF8.self) {
         case "fsync@openssh.com": try ConfinedFolder.check(fsync(handle(&request)))
-        case "hardlink@openssh.com": try call(request.readString(), request.readString()) { linkat($0, $1, $2, $3, 0) }
         case "posix-rename@openssh.com": return try perform(.rename, &request)
         case "statvfs@openssh.com":
             var disk = statvfs()
@@ -137,6 +143,7 @@ package final class SFTPServer {
         let access = flags & 3 == 3 ? O_RDWR : flags & 2 != 0 ? O_WRONLY : O_RDONLY
         let options: [UInt32: Int32] = [4: O_APPEND, 8: O_CREAT, 16: O_TRUNC, 32: O_EXCL]
         let all = options.filter { flags & $0.key != 0 }.values.reduce(access, |)
+        guard !isReadOnly || all == O_RDONLY else { throw Status.permissionDenied }
         return try add(folder.open(path, flags: all, mode: changes.mode ?? 0o644), isFolder: false)
     }
 

@@ -77,6 +77,19 @@ public struct CreateRequest: Sendable {
         folders = folders.map { $0.resolved(in: folder) }
         customization.files = customization.files.map { $0.resolved(in: folder) }
         customization.engine = customization.engine?.resolved(in: folder)
+        customization.readScripts(in: folder)
+    }
+
+    /// The part of ``customization`` that machines share in a layer.
+    package var sharedCustomization: Customization {
+        var shared = customization
+        if !ownScripts.isEmpty { shared.scripts = [] }
+        return shared
+    }
+
+    /// The scripts that run on the machine itself: all, if one names a shared folder. A layer would not follow that folder's content.
+    package var ownScripts: [String] {
+        customization.scripts.contains { script in folders.contains { $0.isNamed(in: script) } } ? customization.scripts : []
     }
 
     /// Checks what can be known before anything is created. The paths must be absolute.
@@ -91,6 +104,7 @@ public struct CreateRequest: Sendable {
         {
             throw .failed("\(missing) does not exist")
         }
+        if let problem = customization.problem(besides: folders) { throw .failed(problem) }
         guard isPlain || (try? DriverKind(name: driverName)) == .libvirt else {
             throw .failed(
                 "the driver \(driverName) uses an existing host as it is: versions, provisioning, disks, networks and folders need libvirt"

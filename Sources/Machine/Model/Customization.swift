@@ -33,6 +33,42 @@ public struct Customization: Sendable, Equatable {
         return names
     }
 
+    /// Replaces each script that is only a relative path, such as `./setup.sh`, by the text of that file.
+    mutating func readScripts(in folder: URL) {
+        scripts = scripts.map { script in
+            guard let path = Self.path(of: script), !isCopied(path),
+                let text = try? String(contentsOfFile: PathPair.absolute(path, in: folder), encoding: .utf8)
+            else { return script }
+            return String(text.trimmingPrefix("\u{feff}"))
+        }
+    }
+
+    /// Returns the reason why a part of the provisioning would fail or be lost; nil if there is none.
+    func problem(besides folders: [PathPair]) -> String? {
+        for file in files {
+            if file.isReadOnly { return "\(file.host) is copied, and only shared folders can be read-only: leave \":ro\" out" }
+            if let folder = folders.first(where: { file.isInside($0.guest) }) {
+                return
+                    "the shared folder at \(folder.guest) would hide the copy of \(file.host): put the file into \(folder.host)"
+            }
+        }
+        // An earlier script may have written the file.
+        if let path = scripts.first.flatMap(Self.path), !isCopied(path) {
+            return "the provisioning script \(path) is no text file in UTF-8 beside the lab file"
+        }
+        return scripts.lazy.compactMap { $0.firstMatch(of: #/\$\{machine\.[^}\s]*\}/#) }.first.map {
+            "provisioning cannot use \($0.0), because it comes before the machines: use it in a step"
+        }
+    }
+
+    private static func path(of script: String) -> String? { script.wholeMatch(of: #/\s*(\.\.?/\S+)\s*/#).map { String($0.1) } }
+
+    /// Returns true if ``files`` put something at a path that a script would run. Scripts begin in `/root`.
+    private func isCopied(_ path: String) -> Bool {
+        let place = PathPair.absolute(path, in: URL(filePath: "/root"))
+        return files.contains { "\(place)/".hasPrefix("\($0.guest)/") }
+    }
+
     /// Returns a digest of the content, apart from the engine.
     ///
     /// - Throws: `MachineError.failed` if a file is missing, or if the files are too large.

@@ -5,7 +5,10 @@ public struct EngineSource: Sendable, Equatable, CustomStringConvertible {
     package enum Origin: Sendable, Equatable {
         /// The engine of the guest image.
         case image
-        case debian(suite: String, series: String)
+        /// Docker's static archive of this version takes its place when Debian no longer has it.
+        case debian(suite: String, version: String)
+        /// Docker's static archive of a version.
+        case release(String)
         /// Docker's static archive, or a folder with its packages.
         case file(String)
         case download(url: String, sha256: String)
@@ -16,18 +19,18 @@ public struct EngineSource: Sendable, Equatable, CustomStringConvertible {
     public let description: String
 
     private static let releases: [(version: String, origin: Origin)] = [
-        ("20.10.24", .debian(suite: "bookworm", series: "20.10")), ("26.1.5", .image),
-        ("28.5.2", .debian(suite: "forky", series: "28.5")),
+        ("20.10.24", .debian(suite: "bookworm", version: "20.10.24")), ("26.1.5", .image), ("27.5.1", .release("27.5.1")),
+        ("28.5.2", .debian(suite: "forky", version: "28.5.2")), ("29.7.2", .release("29.7.2")),
     ]
 
-    /// Parses a version (`28`, `28.5.2`), a path, or a URL that ends with `#sha256=DIGEST`.
+    /// Parses a version (`28`, `28.x`, `28.5.2`), a path, or a URL that ends with `#sha256=DIGEST`.
     public init(_ text: String) throws(MachineError) {
         description = text.trimmingCharacters(in: .whitespaces)
-        if let number = description.wholeMatch(of: #/[vV]?(\d+(?:\.\d+)*)|(?i:latest|stable)/#) {
+        if let number = description.wholeMatch(of: #/[vV]?(\d+(?:\.\d+)*)(?:\.[xX*])?|(?i:latest|stable)/#) {
             let wanted = "\(number.1 ?? "")."
             guard let release = Self.releases.first(where: { "\($0.version).".hasPrefix(wanted) }) else {
                 throw .failed(
-                    "Debian has Docker \(Self.releases.map(\.version).joined(separator: ", ")), but not \(description). For another version, "
+                    "Swarmlab knows Docker \(Self.releases.map(\.version).joined(separator: ", ")), but not \(description). For another version, "
                         + "download its archive from https://download.docker.com/linux/static/stable/\(Architecture.host.rawValue)/ "
                         + "and give the path of that file")
             }

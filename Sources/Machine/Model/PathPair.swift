@@ -4,36 +4,73 @@ import Foundation
 public struct PathPair: Sendable, Equatable, Codable, CustomStringConvertible {
     public private(set) var host: String
     public private(set) var guest: String
+    /// Nil for a folder that the machine can change, as in the files of former releases.
+    private var readOnly: Bool?
+    /// True if the user has ended ``guest`` with a slash.
+    private var endsWithSlash = false
 
     enum CodingKeys: String, CodingKey {
         case host = "HostPath"
         case guest = "GuestPath"
+        case readOnly = "ReadOnly"
     }
 
-    /// Parses `HOST:GUEST`. As in docker-machine, the second path may lack its first slash. `HOST` alone has the same path in the machine.
+    /// The home folder of the user who logs in to machines.
+    package static let home = "/home/docker"
+
+    /// Parses `HOST:GUEST`, perhaps with `:ro` or `:rw`. As in docker-machine, the second path may lack its first slash. `HOST` alone has
+    /// the same path in the machine.
     public init(_ text: String) throws(MachineError) {
-        let colon = text.lastIndex(of: ":")
-        host = String(text[..<(colon ?? text.endIndex)])
-        let place = colon.map { text[$0...].dropFirst() }
+        let mode = text.firstMatch(of: #/:(ro|rw)$/#)
+        let paths = text[..<(mode?.range.lowerBound ?? text.endIndex)]
+        readOnly = mode?.1 == "ro" ? true : nil
+        let colon = paths.lastIndex(of: ":")
+        host = String(paths[..<(colon ?? paths.endIndex)])
+        let place = colon.map { paths[$0...].dropFirst().replacing(#/^(~|~docker|\$HOME|\$\{HOME\})(?=/|$)/#, with: Self.home) }
         let parts = place?.split(separator: "/").filter { $0 != "." }
         guard !host.isEmpty, parts?.isEmpty != true, parts?.contains("..") != true,
             !text.unicodeScalars.contains(where: { $0.value < 32 })
         else { throw .failed("\"\(text.printable)\" is not of the form HOST:GUEST, such as ./site:/srv/site") }
-        guard !host.contains(":/"), !["ro", "rw"].contains(place) else {
-            throw .failed("\"\(text)\" has more than the two parts of HOST:GUEST: leave the last one out")
+        guard !host.contains(":/") else {
+            throw .failed("\"\(text)\" has more than the two parts of HOST:GUEST: only ro or rw can follow them")
+        }
+        guard place?.hasPrefix("~") != true, place?.hasPrefix("$") != true else {
+            throw .failed("the second path of \"\(text)\" can begin with ~ or $HOME, but no other name is replaced: write it out")
         }
         guest = parts.map { "/" + $0.joined(separator: "/") } ?? ""
+        endsWithSlash = place?.hasSuffix("/") ?? false
     }
 
-    public var description: String { guest.isEmpty ? host : "\(host):\(guest)" }
+    public var isReadOnly: Bool { readOnly == true }
+
+    public var description: String { (guest.isEmpty ? host : "\(host):\(guest)") + (isReadOnly ? ":ro" : "") }
 
     /// Returns the pair with absolute paths. That of this computer has no links.
     public func resolved(in folder: URL) -> PathPair {
         var copy = self
-        let path = Self.absolute(host, in: folder)
-        if guest.isEmpty { copy.guest = path }
-        copy.host = URL(filePath: path).resolvingSymlinksInPath().path
+        let path = URL(filePath: Self.absolute(host, in: folder))
+        copy.host = path.resolvingSymlinksInPath().path
+        if guest.isEmpty { copy.guest = path.path }
+        if endsWithSlash, FileManager.default.fileExists(atPath: copy.host), !copy.isFolder { copy.guest += "/\(path.lastPathComponent)" }
+        copy.endsWithSlash = false
         return copy
+    }
+
+    /// True if ``host`` is a folder.
+    package var isFolder: Bool { (try? URL(filePath: host).resourceValues(forKeys: [.isDirectoryKey]))?.isDirectory == true }
+
+    /// Returns true if ``guest`` is a path, or lies below it.
+    package func isInside(_ path: String) -> Bool { "\(guest)/".hasPrefix("\(path)/") }
+
+    /// Returns true if a script has ``guest`` as a path, or as the beginning of one.
+    package func isNamed(in script: String) -> Bool {
+        let forms = [guest] + (isInside(Self.home) ? ["~docker" + guest.dropFirst(Self.home.count)] : [])
+        func continuesName(_ character: Character?) -> Bool {
+            character.map { $0.isLetter || $0.isNumber || "._-".contains($0) } ?? false
+        }
+        return forms.flatMap { script.ranges(of: $0) }.contains { range in
+            !continuesName(script[..<range.lowerBound].last) && !continuesName(script[range.upperBound...].first)
+        }
     }
 
     /// A shared folder must not hide these. The connection that serves it needs most of them.
@@ -45,7 +82,7 @@ public struct PathPair: Sendable, Equatable, Codable, CustomStringConvertible {
     /// Returns the reason why a machine cannot have these shared folders; nil if it can.
     public static func problem(sharing folders: [PathPair]) -> String? {
         for (index, folder) in folders.enumerated() {
-            guard (try? URL(filePath: folder.host).resourceValues(forKeys: [.isDirectoryKey]))?.isDirectory == true else {
+            guard folder.isFolder else {
                 return "cannot share \(folder.host), because there is no such folder: create it first"
             }
             let others = folders.indices.filter { $0 != index }.map { folders[$0].guest }

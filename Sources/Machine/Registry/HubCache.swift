@@ -11,29 +11,37 @@ package struct HubCache: Sendable {
 
     var storage: RegistryStorage { RegistryStorage(folder: store.cache.appending(path: "registry")) }
 
-    /// Seconds for which Docker Hub's answer about a tag holds.
-    private static let freshness: TimeInterval = 30
+    /// The folder with locks and incomplete downloads.
+    var work: URL { storage.folder.appending(path: "downloads") }
+
+    /// The most connections for one file. Each but the last has brought a part of it.
+    private static let maxConnections = 100
 
     /// Returns the manifest to which a tag leads on Docker Hub, and stores it.
     ///
     /// - Throws: ``HubClient/Failure``.
     func digest(of repository: String, tag: String) async throws -> ContentDigest {
+        let asked = Date()
         let lock = try await lock("tag", ContentDigest(of: Data("\(repository):\(tag)".utf8)))
         defer { withExtendedLifetime(lock) {} }
-        if let known = storage.digest(of: repository, tag: tag),
-            Self.isRecent(storage.date(of: repository, tag: tag), Self.freshness)
+        // Another machine has asked in the meantime.
+        if let known = storage.digest(of: repository, tag: tag), let date = storage.date(of: repository, tag: tag), date >= asked,
+            date <= Date()
         {
             return known
         }
-        let digest = try await notingSilence { try await $0.digest(of: repository, tag: tag) }
-        try await fetch(.manifest, digest, of: repository)
-        // Engines no longer read the first format of manifests, which images like progrium/consul have.
-        guard ImageManifest(file: storage.file(of: digest)) != nil else { throw HubClient.Failure.missing }
+        let digest = try await upstream().send { try await $0.digest(of: repository, tag: tag) }
+        let manifest = try await manifest(digest, of: repository)
+        if let complete = storage.completeDigest(of: repository, tag: tag), complete != digest {
+            try storage.setFormerTag(tag, of: repository, to: complete)
+            // Docker Hub's limit applies to this manifest. If it is reached, the machine gets the former image.
+            if let own = manifest.ownPlatform?.contentDigest { try await fetch(.manifest, own, of: repository) }
+        }
         try storage.setTag(tag, of: repository, to: digest)
         return digest
     }
 
-    /// Downloads a manifest or a layer unless it is there.
+    /// Downloads a manifest or a layer unless it is there. Continues a download that broke off, now or earlier.
     ///
     /// - Throws: ``HubClient/Failure``.
     func fetch(_ kind: HubClient.Kind, _ digest: ContentDigest, of repository: String) async throws {
@@ -42,8 +50,16 @@ package struct HubCache: Sendable {
         defer { withExtendedLifetime(lock) {} }
         guard !storage.contains(digest) else { return }
         let file = partialFile(of: digest)
+        // A machine that asks for a layer has its manifest, and nowhere else to turn.
+        try await upstream().send(despiteSilence: kind == .blob) { client in
+            for connection in 1...Self.maxConnections {
+                let (before, room) = (file.fileSize, try CacheContents(store: store).makeRoom())
+                do {
+                    return try await client.download(kind, digest, of: repository, to: file, room: room)
+                } catch HubClient.Failure.unreachable where file.fileSize > before && connection < Self.maxConnections {}
+            }
+        }
         defer { try? FileManager.default.removeItem(at: file) }
-        try await client().download(kind, digest, of: repository, to: file)
         try await blocking {
             guard try ContentDigest(ofFile: file) == digest else {
                 throw HubClient.Failure.refused("sent other content for \(digest)")
@@ -52,12 +68,35 @@ package struct HubCache: Sendable {
         }
     }
 
+    /// Downloads everything that a machine asks for when it pulls an image.
+    ///
+    /// - Throws: ``HubClient/Failure``.
+    func fetchImage(_ digest: ContentDigest, of repository: String) async throws {
+        let manifest = try await manifest(digest, of: repository)
+        guard manifest.manifests != nil else { return try await fetchLayers(digest, of: repository) }
+        guard let own = manifest.ownPlatform?.contentDigest else {
+            throw HubClient.Failure.refused("has this image only for other processors")
+        }
+        try await fetchLayers(own, of: repository)
+        try await fetchAttestations(of: manifest, in: repository)
+    }
+
+    /// Downloads the statements about an image's origin, without which Docker 29 cannot pull it.
+    func fetchAttestations(of list: ImageManifest, in repository: String) async throws {
+        for digest in list.ownAttestations { try await fetchLayers(digest, of: repository) }
+    }
+
+    /// Returns the bytes of a layer on Docker Hub; nil if they are not known.
+    func size(of digest: ContentDigest, in repository: String) async -> UInt64? {
+        try? await upstream().send { try await $0.size(of: digest, in: repository) }
+    }
+
     /// The file that grows during a download.
     func partialFile(of digest: ContentDigest) -> URL { work.appending(path: digest.hex) }
 
     /// Returns a sentence that says why no images can be downloaded; nil if Docker Hub answers.
     package func obstacle() async -> String? {
-        do { try await notingSilence { try await $0.ping() } } catch let failure as HubClient.Failure {
+        do { try await upstream().send { try await $0.ping() } } catch let failure as HubClient.Failure {
             return describe(failure)
         } catch { return "\(error)" }
         return nil
@@ -67,65 +106,30 @@ package struct HubCache: Sendable {
         "\((try? RegistrySettings(store: store))?.title ?? "Docker Hub") \(failure)"
     }
 
-    // MARK: - A network that drops packets
-
-    /// Names an upstream after a timeout. While the file is recent, pulls do not wait for that upstream.
-    private var silenceFile: URL { work.appending(path: "silent") }
-    private static let silence: TimeInterval = 60
-
-    /// Asks a silent upstream again and again, so that pulls do not have to. Runs until the task is cancelled.
+    /// Notices when a silent upstream is back. Runs until the task is cancelled.
     func watch() async throws {
         while true {
             try await Task.sleep(for: .seconds(5))
-            guard let settings = try? RegistrySettings(store: store), isSilent(settings),
-                !Self.isRecent(silenceFile.modificationDate, 5),
-                let lock = try? FileLock.tryAcquire(work.appending(path: "watch.lock"))
-            else { continue }
-            defer { withExtendedLifetime(lock) {} }
-            do { try await HubClient(settings: settings).ping(connectingWithin: 10) } catch HubClient.Failure.unreachable(_, true)
-            {
-                noteSilence(of: settings)
-                continue
-            } catch {}
-            try? FileManager.default.removeItem(at: silenceFile)
+            try? await upstream().probeIfSilent()
         }
     }
 
-    private func client() throws -> HubClient {
-        let settings = try RegistrySettings(store: store)
-        guard !isSilent(settings) else { throw HubClient.Failure.unreachable("it does not answer", isSilent: true) }
-        return HubClient(settings: settings)
+    private func upstream() throws -> Upstream { Upstream(settings: try RegistrySettings(store: store), folder: work) }
+
+    private func manifest(_ digest: ContentDigest, of repository: String) async throws -> ImageManifest {
+        try await fetch(.manifest, digest, of: repository)
+        guard let manifest = ImageManifest(file: storage.file(of: digest)) else { throw HubClient.Failure.missing }
+        return manifest
     }
 
-    private func notingSilence<Value>(_ body: (HubClient) async throws -> Value) async throws -> Value {
-        let client = try client()
-        do { return try await body(client) } catch let failure as HubClient.Failure {
-            if case .unreachable(_, isSilent: true) = failure { noteSilence(of: client.settings) }
-            throw failure
+    private func fetchLayers(_ image: ContentDigest, of repository: String) async throws {
+        for blob in try await manifest(image, of: repository).blobs.compactMap(\.contentDigest) {
+            try await fetch(.blob, blob, of: repository)
         }
     }
-
-    private func isSilent(_ settings: RegistrySettings) -> Bool {
-        Self.isRecent(silenceFile.modificationDate, Self.silence)
-            && (try? String(contentsOf: silenceFile, encoding: .utf8)) == settings.upstream
-    }
-
-    private func noteSilence(of settings: RegistrySettings) {
-        try? MachineStore.makeFolder(work)
-        try? Data(settings.upstream.utf8).write(to: silenceFile, options: .atomic)
-    }
-
-    // MARK: - Parts
-
-    private var work: URL { storage.folder.appending(path: "downloads") }
 
     /// Locks are shared by all digests with the same beginning, so that machines cannot create any number of files.
     private func lock(_ kind: String, _ digest: ContentDigest) async throws -> FileLock {
         try await FileLock.acquire(work.appending(path: "\(kind)-\(digest.hex.prefix(3)).lock"))
-    }
-
-    /// A time in the future is not recent: the clock was corrected.
-    private static func isRecent(_ date: Date?, _ seconds: TimeInterval) -> Bool {
-        date.map { (-1...seconds).contains(-$0.timeIntervalSinceNow) } ?? false
     }
 }

@@ -6,11 +6,13 @@ import Synchronization
 /// A client of Docker Hub, or of the registry in its place. It uses curl, which knows this computer's proxies and authorities.
 struct HubClient: Sendable {
     let settings: RegistrySettings
+    /// Seconds for the name lookup, TCP and TLS.
+    var connectTimeout = 5
 
     /// The descriptions follow the registry's name.
     enum Failure: Error, Equatable, CustomStringConvertible {
-        /// The network or the registry is down. `isSilent` is true if only a timeout showed that.
-        case unreachable(String, isSilent: Bool)
+        /// The network or the registry is down.
+        case unreachable(String, Outage)
         /// The registry has no such image, or none that this client may read: Docker Hub does not say which.
         case missing
         case refused(String)
@@ -24,45 +26,76 @@ struct HubClient: Sendable {
         }
     }
 
+    enum Outage: Equatable {
+        /// Only a timeout shows it.
+        case silence
+        /// The name is unknown, or the connection is refused.
+        case noConnection
+        /// The registry answers with an error, or breaks off.
+        case fault
+    }
+
     enum Kind: String {
         case manifest = "manifests"
         case blob = "blobs"
     }
 
     /// Checks that the registry answers at all.
-    func ping(connectingWithin seconds: Int = Self.connectTimeout) async throws {
-        let response = try await Request(url: "\(settings.upstream)/v2/", connectTimeout: seconds).send()
-        guard [200, 401].contains(response.status) else {
-            throw Failure.unreachable("HTTP status \(response.status)", isSilent: false)
-        }
+    func ping() async throws {
+        let response = try await request("").send()
+        guard [200, 401].contains(response.status) else { throw Failure.unreachable("HTTP status \(response.status)", .fault) }
     }
 
     func checkLogin() async throws {
-        do { _ = try await send(Request(url: "\(settings.upstream)/v2/"), repository: "") } catch Failure.missing {
-            throw loginFailure
-        }
+        do { _ = try await send(request(""), repository: "", needsLogin: true) } catch Failure.missing { throw loginFailure }
     }
 
     /// Returns the manifest to which a tag leads. Docker Hub does not count this question as a pull.
     func digest(of repository: String, tag: String) async throws -> ContentDigest {
-        var request = Request(url: "\(settings.upstream)/v2/\(repository)/manifests/\(tag)")
-        request.options = [Self.acceptedManifests, ("head", nil), ("output", "/dev/null")]
-        guard
-            let digest = try await send(request, repository: repository).headers["docker-content-digest"].flatMap({
-                ContentDigest($0)
-            })
-        else { throw Failure.refused("does not name the digest of \(repository):\(tag)") }
+        var request = request("\(repository)/manifests/\(tag)")
+        request.options = [Self.acceptedManifests] + Self.onlyHeaders
+        let headers = try await send(request, repository: repository).headers
+        // Engines no longer read the first format of manifests, which images like progrium/consul have.
+        guard headers["content-type"]?.hasPrefix("application/vnd.docker.distribution.manifest.v1") != true else {
+            throw Failure.missing
+        }
+        guard let digest = headers["docker-content-digest"].flatMap({ ContentDigest($0) }) else {
+            throw Failure.refused("does not name the digest of \(repository):\(tag)")
+        }
         return digest
     }
 
-    /// Writes a manifest or a layer to a file, which grows as it arrives.
-    func download(_ kind: Kind, _ digest: ContentDigest, of repository: String, to file: URL) async throws {
+    /// Returns the bytes of a layer; nil if the registry does not tell them.
+    func size(of digest: ContentDigest, in repository: String) async throws -> UInt64? {
+        var request = request("\(repository)/blobs/\(digest)")
+        request.options = Self.onlyHeaders
+        return try await send(request, repository: repository).headers["content-length"].flatMap { UInt64($0) }
+    }
+
+    /// Appends the rest of a manifest or a layer to a file, which grows as it arrives.
+    ///
+    /// - Parameter room: the most bytes that the cache can take.
+    func download(_ kind: Kind, _ digest: ContentDigest, of repository: String, to file: URL, room: UInt64) async throws {
+        var request = request("\(repository)/\(kind.rawValue)/\(digest)")
         // Other layers may fill the line meanwhile.
-        var request = Request(url: "\(settings.upstream)/v2/\(repository)/\(kind.rawValue)/\(digest)", connectTimeout: 30)
-        request.options = [("output", file.path), ("no-buffer", nil), ("speed-limit", "1"), ("speed-time", "60")]
-        if kind == .manifest { request.options += [Self.acceptedManifests, ("max-filesize", "\(ImageManifest.largest)")] }
-        request.isBrief = false
-        _ = try await send(request, repository: repository)
+        (request.connectTimeout, request.isBrief) = (30, false)
+        let limit = kind == .manifest ? min(room, UInt64(ImageManifest.largest)) : room
+        request.options = [
+            ("output", file.path), ("no-buffer", nil), ("speed-limit", "1"), ("speed-time", "60"), ("max-filesize", "\(limit)"),
+            kind == .manifest ? Self.acceptedManifests : ("continue-at", "-"),
+        ]
+        do {
+            _ = try await send(request, repository: repository)
+        } catch Refusal.noRanges {
+            try FileManager.default.removeItem(at: file)
+            _ = try await send(request, repository: repository)
+        } catch let failure as Failure where failure == Self.tooLarge && limit == room {
+            throw CacheContents.full
+        }
+    }
+
+    private func request(_ path: String) -> Request {
+        Request(url: "\(settings.upstream)/v2/\(path)", connectTimeout: connectTimeout)
     }
 
     // MARK: - Authorization
@@ -81,13 +114,19 @@ struct HubClient: Sendable {
                 ?? "wants a login: \"\(Program.name) registry login\" sets one")
     }
 
-    private func send(_ request: Request, repository: String) async throws -> Response {
+    /// - Parameter needsLogin: false continues without a login that is refused. Public images need none, and access tokens expire.
+    private func send(_ request: Request, repository: String, needsLogin: Bool = false) async throws -> Response {
         let scope = Scope(settings: settings, repository: repository)
         var request = request
         request.authorization = Self.authorizations.withLock { $0[scope] }
         var response = try await request.send()
         if response.status == 401 {
-            request.authorization = try await answer(response.headers["www-authenticate"] ?? "")
+            let challenge = response.headers["www-authenticate"] ?? ""
+            do {
+                request.authorization = try await answer(challenge, as: settings.login)
+            } catch let failure as Failure where failure == loginFailure && !needsLogin {
+                request.authorization = try await answer(challenge, as: nil)
+            }
             response = try await request.send()
         }
         try response.check()
@@ -99,8 +138,8 @@ struct HubClient: Sendable {
     }
 
     /// Answers a challenge such as `Bearer realm="https://auth.docker.io/token",service="…",scope="…"`.
-    private func answer(_ challenge: String) async throws -> String {
-        let basic = settings.login.map { "Basic " + Data("\($0.user):\($0.password)".utf8).base64EncodedString() }
+    private func answer(_ challenge: String, as login: RegistrySettings.Login?) async throws -> String {
+        let basic = login.map { "Basic " + Data("\($0.user):\($0.password)".utf8).base64EncodedString() }
         guard challenge.lowercased().hasPrefix("bearer") else {
             guard let basic else { throw loginFailure }
             return basic
@@ -110,7 +149,7 @@ struct HubClient: Sendable {
             realm.scheme == "https" || settings.upstream.hasPrefix("http:")
         else { throw Failure.refused("names no safe address for logins") }
         realm.queryItems = (realm.queryItems ?? []) + parameters.filter { ["service", "scope"].contains($0.name) }
-        var request = Request(url: realm.string ?? "")
+        var request = Request(url: realm.string ?? "", connectTimeout: connectTimeout)
         request.authorization = basic
         let response = try await request.send()
         do { try response.check() } catch Failure.missing where basic != nil { throw loginFailure }
@@ -127,8 +166,14 @@ struct HubClient: Sendable {
 
     // MARK: - HTTP
 
-    /// Seconds for the name lookup, TCP and TLS.
-    private static let connectTimeout = 5
+    private enum Refusal: Error {
+        /// The server cannot continue a download.
+        case noRanges
+    }
+
+    private static let tooLarge = Failure.refused("sends a file that is too large")
+
+    private static let onlyHeaders: [(String, String?)] = [("head", nil), ("output", "/dev/null")]
 
     private static let acceptedManifests: (String, String?) = (
         "header",
@@ -138,7 +183,7 @@ struct HubClient: Sendable {
 
     private struct Request {
         var url: String
-        var connectTimeout = HubClient.connectTimeout
+        var connectTimeout: Int
         /// curl's options, without dashes.
         var options: [(String, String?)] = [("max-filesize", "1000000")]
         /// False for a transfer that may take any time.
@@ -148,7 +193,8 @@ struct HubClient: Sendable {
         /// Follows redirections. curl sends no authorization to other hosts.
         func send() async throws -> Response {
             var all = options + [("url", url), ("connect-timeout", "\(connectTimeout)"), ("proto", "=http,https")]
-            if isBrief { all.append(("max-time", "\(connectTimeout + 3)")) }
+            // Engines wait 30 seconds for the answer, too.
+            if isBrief { all.append(("max-time", "\(max(25, connectTimeout + 5))")) }
             if let authorization { all.append(("header", "Authorization: \(authorization)")) }
             if let host = URL(string: url)?.host(), host == "localhost" || host.hasPrefix("127.") {
                 all.append(("noproxy", host))
@@ -179,7 +225,11 @@ struct HubClient: Sendable {
             switch curl.status {
             case 0, 22: break
             case 23: throw Failure.refused("sent a file that cannot be stored (\(reason)): is the disk full?")
-            default: throw Failure.unreachable(reason, isSilent: curl.status == 28)
+            case 33: throw Refusal.noRanges
+            case 63: throw HubClient.tooLarge
+            case 28: throw Failure.unreachable(reason, .silence)
+            case 5, 6, 7: throw Failure.unreachable(reason, .noConnection)
+            default: throw Failure.unreachable(reason, .fault)
             }
             for line in lines {
                 if line.hasPrefix("HTTP/") {
@@ -192,10 +242,11 @@ struct HubClient: Sendable {
 
         func check() throws {
             switch status {
-            case 200: return
+            // 416 says that a download had nothing left.
+            case 200, 206, 416: return
             case 401, 403, 404: throw Failure.missing
             case 429: throw Failure.refused("allows no more pulls for now: \"\(Program.name) registry login\" raises the limit")
-            default: throw Failure.unreachable("HTTP status \(status)", isSilent: false)
+            default: throw Failure.unreachable("HTTP status \(status)", .fault)
             }
         }
     }

@@ -93,19 +93,14 @@ public struct ImageRegistry: Sendable {
 
     /// Adds the newest stand-ins to the registry's files, and describes the server for them.
     private func configuration(program: URL) throws -> RegistryServer.Configuration {
-        let cache = ImageCache(store: store)
-        let sets = try cache.entries().filter { $0.kind == .containers }
-        if let newest = try cache.containerImages() {
-            try cache.servedImages.add(newest, after: sets.map(\.folder).filter { $0.path != newest.path }.reversed())
-        }
-        let standIns = sets.flatMap(\.contents).compactMap { $0.split(separator: " ").last.flatMap { ContentDigest($0) } }
+        let standIns = try ImageCache(store: store).serveStandIns()
         let hasFormerMachines = store.names().compactMap { try? store.load($0).driver }.contains {
             $0.domainUUID != nil && $0.imageOrder == nil && ($0.hostOnlyCIDR?.hasPrefix("\(address)/") ?? true)
         }
         let file = program.resolvingSymlinksInPath()
         return RegistryServer.Configuration(
             address: address, store: store.root.path, cache: store.cache.path,
-            standInDigests: Set(standIns.map(\.description)).sorted(), servesFormerPort: hasFormerMachines,
+            standInDigests: standIns.map(\.description).sorted(), servesFormerPort: hasFormerMachines,
             program: "\(file.path) \(file.modificationDate?.timeIntervalSince1970 ?? 0)")
     }
 }

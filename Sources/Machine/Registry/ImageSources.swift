@@ -12,6 +12,8 @@ struct ImageSources: Sendable {
     private let served: RegistryStorage
     private let standInDigests: Set<ContentDigest>
     private let log: Log
+    /// The address of the machine that asks.
+    private var client: String?
 
     /// The image of Swarmlab's classic Swarm. It is no stand-in: Docker has given its own up.
     fileprivate static let ownProgram = "swarm"
@@ -29,7 +31,15 @@ struct ImageSources: Sendable {
     /// Returns the sources of the machine with an address.
     func forClient(_ address: String) -> ImageSources {
         var sources = self
+        sources.client = address
         if let own = PrivateImages(ofClient: address, in: store) { sources.loaded.insert(own.storage, at: 0) }
+        return sources
+    }
+
+    /// Returns the sources of the machines that get an owner's ``PrivateImages``.
+    func forOwner(_ owner: String) -> ImageSources {
+        var sources = self
+        sources.loaded.insert(PrivateImages(store: store, owner: owner).storage, at: 0)
         return sources
     }
 
@@ -37,18 +47,49 @@ struct ImageSources: Sendable {
     ///
     /// - Throws: ``HubClient/Failure`` if there is none.
     func digest(of repository: String, tag: String, order: ImageOrder) async throws -> ContentDigest {
-        if let own = loaded.compactMap({ $0.digest(of: repository, tag: tag) }).first { return own }
-        let standIn = served.digest(of: repository, tag: tag)
-        let isPreferred = order == .standInsFirst || repository == "library/\(Self.ownProgram)"
-        if let standIn, isPreferred || !standInDigests.contains(standIn) { return standIn }
+        if let local = localDigest(of: repository, tag: tag, order: order) { return local }
         do { return try await hub.digest(of: repository, tag: tag) } catch let failure as HubClient.Failure {
-            if let known = hub.storage.digest(of: repository, tag: tag), hub.storage.isComplete(known) { return known }
+            if let known = hub.storage.completeDigest(of: repository, tag: tag) { return known }
             // The public image exists then. The engine asks Docker Hub itself, and shows the user its reason.
             if case .refused = failure { throw failure }
-            guard let standIn else { throw failure }
+            guard let standIn = served.digest(of: repository, tag: tag) else { throw failure }
             log("\(repository):\(tag) is the stand-in, because \(hub.describe(failure))")
+            if failure != .missing, Self.mayBePublic(repository), let client {
+                StandInRecord(store: store).add("\(repository.trimmingPrefix("library/")):\(tag)", for: client)
+            }
             return standIn
         }
+    }
+
+    /// Makes sure that machines can pull an image without a network.
+    ///
+    /// - Parameter reference: a tag or a digest.
+    /// - Throws: ``HubClient/Failure`` if they cannot, or would get a stand-in in place of the public image.
+    func keep(_ repository: String, reference: String, order: ImageOrder) async throws {
+        if let digest = ContentDigest(reference) {
+            guard !(loaded + [served]).contains(where: { $0.isComplete(digest) }) else { return }
+            return try await hub.fetchImage(digest, of: repository)
+        }
+        guard localDigest(of: repository, tag: reference, order: order) == nil else { return }
+        do {
+            try await hub.fetchImage(try await hub.digest(of: repository, tag: reference), of: repository)
+        } catch let failure as HubClient.Failure {
+            let hasOnlyStandIn =
+                served.digest(of: repository, tag: reference) != nil && (failure == .missing || !Self.mayBePublic(repository))
+            guard hasOnlyStandIn || hub.storage.completeDigest(of: repository, tag: reference) != nil else { throw failure }
+        }
+    }
+
+    /// Returns the manifest that comes before Docker Hub's.
+    private func localDigest(of repository: String, tag: String, order: ImageOrder) -> ContentDigest? {
+        if let own = loaded.compactMap({ $0.digest(of: repository, tag: tag) }).first { return own }
+        let isPreferred = order == .standInsFirst || repository == "library/\(Self.ownProgram)"
+        return served.digest(of: repository, tag: tag).flatMap { isPreferred || !standInDigests.contains($0) ? $0 : nil }
+    }
+
+    /// Returns false for the images that only Swarmlab has.
+    private static func mayBePublic(_ repository: String) -> Bool {
+        !repository.hasPrefix("swarmlab/") && repository != "library/whoami"
     }
 
     /// The file of a manifest or a layer that is on this computer.
@@ -67,6 +108,15 @@ extension ImageCache {
 
     /// The images that `lab load` has loaded for all labs.
     var loadedImages: RegistryStorage { RegistryStorage(folder: store.cache.appending(path: "loaded")) }
+
+    /// Adds the newest stand-ins to the registry's files, and returns the digests of all that were ever built.
+    func serveStandIns() throws -> Set<ContentDigest> {
+        let sets = try entries().filter { $0.kind == .containers }
+        if let newest = try containerImages() {
+            try servedImages.add(newest, after: sets.map(\.folder).filter { $0.path != newest.path }.reversed())
+        }
+        return Set(sets.flatMap(\.contents).compactMap { $0.split(separator: " ").last.flatMap { ContentDigest($0) } })
+    }
 
     /// The names of the present stand-ins, without tags.
     package func standInNames() throws -> [String] {

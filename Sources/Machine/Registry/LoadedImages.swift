@@ -47,7 +47,7 @@ public struct LoadedImages: Sendable {
         guard Command.path(of: "skopeo") != nil else {
             throw MachineError.failed("loading images needs the program skopeo: sudo apt install skopeo")
         }
-        let work = FileManager.default.temporaryDirectory.appending(path: "image-\(UUID().uuidString)")
+        let work = URL.largeTemporaryDirectory.appending(path: "image-\(UUID().uuidString)")
         try MachineStore.makeFolder(work)
         defer { try? FileManager.default.removeItem(at: work) }
         do {

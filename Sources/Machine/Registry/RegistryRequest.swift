@@ -6,6 +6,8 @@ enum RegistryRequest: Equatable {
     case taggedManifest(repository: String, tag: String)
     case manifest(repository: String, ContentDigest)
     case blob(repository: String, ContentDigest)
+    /// The signatures and other attachments of an image.
+    case referrers
 
     /// - Parameter target: the path and query of the request.
     init?(_ target: String) {
@@ -25,6 +27,7 @@ enum RegistryRequest: Equatable {
         case ("manifests", nil) where last.wholeMatch(of: #/[A-Za-z0-9_][A-Za-z0-9._-]{0,127}/#) != nil:
             self = .taggedManifest(repository: repository, tag: last)
         case ("blobs", let digest?): self = .blob(repository: repository, digest)
+        case ("referrers", _?): self = .referrers
         default: return nil
         }
     }

@@ -29,6 +29,7 @@ struct RegistryResponse {
                 try await sendManifest(try await sources.digest(of: repository, tag: tag, order: order), of: repository)
             case .manifest(let repository, let digest): try await sendManifest(digest, of: repository)
             case .blob(let repository, let digest): try await sendBlob(digest, of: repository)
+            case .referrers: try await sendNoReferrers()
             case nil: try await send(.notFound, code: "UNSUPPORTED", "this registry does not know such a request")
             }
         } catch let failure as HubClient.Failure {
@@ -50,17 +51,36 @@ struct RegistryResponse {
         try await send(.ok, json: List(name: repository, tags: tags))
     }
 
+    /// After any other answer, Docker 29 asks Docker Hub at each pull.
+    private func sendNoReferrers() async throws {
+        struct Index: Encodable {
+            let schemaVersion = 2
+            let mediaType = "application/vnd.oci.image.index.v1+json"
+            let manifests: [String] = []
+        }
+        try await send(.ok, json: Index(), type: Index().mediaType)
+    }
+
     private func sendManifest(_ digest: ContentDigest, of repository: String) async throws {
         if sources.file(of: digest) == nil { try await sources.hub.fetch(.manifest, digest, of: repository) }
         guard let file = sources.file(of: digest), let manifest = ImageManifest(file: file) else {
             throw HubClient.Failure.missing
         }
         try await send(file, digest, type: manifest.contentType)
+        // Older engines do not ask for them, and a newer one may need the image when the network is gone.
+        if request.method == .GET, sources.hub.storage.contains(digest) {
+            try? await sources.hub.fetchAttestations(of: manifest, in: repository)
+        }
     }
 
     private func sendBlob(_ digest: ContentDigest, of repository: String) async throws {
         if sources.file(of: digest) == nil {
-            guard request.method == .HEAD || firstByte != nil else { return try await sendArriving(digest, of: repository) }
+            if request.method == .GET {
+                guard let start = firstByte, start > 0 else { return try await sendArriving(digest, of: repository) }
+                if let size = await sources.hub.size(of: digest, in: repository), start < size {
+                    return try await sendArriving(digest, of: repository, range: start..<size)
+                }
+            }
             try await sources.hub.fetch(.blob, digest, of: repository)
         }
         guard let file = sources.file(of: digest) else { throw HubClient.Failure.missing }
@@ -76,8 +96,7 @@ struct RegistryResponse {
         let size = try FileHandle(forReadingFrom: file).seekToEnd()
         var headers: HTTPHeaders = ["Content-Type": type, "Docker-Content-Digest": "\(digest)", "Accept-Ranges": "bytes"]
         let start = firstByte.flatMap { $0 < size ? $0 : nil }
-        if let start { headers.add(name: "Content-Range", value: "bytes \(start)-\(size - 1)/\(size)") }
-        headers.add(name: "Content-Length", value: "\(size - (start ?? 0))")
+        headers.add(contentsOf: start.map { Self.headers(forRest: $0..<size) } ?? ["Content-Length": "\(size)"])
         try await begin(start == nil ? .ok : .partialContent, headers)
         var offset = start ?? 0
         while request.method == .GET, let chunk = Self.read(file, at: offset) {
@@ -88,17 +107,23 @@ struct RegistryResponse {
     }
 
     /// Passes a layer on while this or another registry downloads it, so that `docker pull` shows progress.
-    private func sendArriving(_ digest: ContentDigest, of repository: String) async throws {
+    ///
+    /// - Parameter range: the rest of the layer, for an engine that has its beginning.
+    private func sendArriving(_ digest: ContentDigest, of repository: String, range: Range<UInt64>? = nil) async throws {
         let hub = sources.hub
         let download = Download()
         async let _: Void = download.run { try await hub.fetch(.blob, digest, of: repository) }
-        var offset: UInt64 = 0
+        var headers: HTTPHeaders = ["Content-Type": "application/octet-stream", "Accept-Ranges": "bytes"]
+        if let range { headers.add(contentsOf: Self.headers(forRest: range)) }
+        var offset = range?.lowerBound ?? 0
+        // The download may take long to get there, and engines wait only 30 seconds for the headers.
+        if range != nil { try await begin(.partialContent, headers) }
         while true {
             let outcome = download.outcome.withLock { $0 }
             if let chunk = Self.read(hub.storage.file(of: digest), at: offset)
                 ?? Self.read(hub.partialFile(of: digest), at: offset)
             {
-                if offset == 0 { try await begin(.ok, ["Content-Type": "application/octet-stream"]) }
+                if offset == 0 { try await begin(.ok, headers) }
                 try await writer.write(.body(.byteBuffer(ByteBuffer(bytes: chunk))))
                 offset += UInt64(chunk.count)
                 continue
@@ -110,6 +135,13 @@ struct RegistryResponse {
             case .failure(let error): throw offset == 0 ? error : MachineError.failed("the download broke off: \(error)")
             }
         }
+    }
+
+    private static func headers(forRest range: Range<UInt64>) -> HTTPHeaders {
+        [
+            "Content-Range": "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(range.upperBound)",
+            "Content-Length": "\(range.upperBound - range.lowerBound)",
+        ]
     }
 
     private final class Download: Sendable {
@@ -135,11 +167,11 @@ struct RegistryResponse {
         try await send(status, json: ["errors": [["code": code, "message": message]]])
     }
 
-    private func send(_ status: HTTPResponseStatus, json: some Encodable) async throws {
+    private func send(_ status: HTTPResponseStatus, json: some Encodable, type: String = "application/json") async throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let body = try encoder.encode(json)
-        try await begin(status, ["Content-Type": "application/json", "Content-Length": "\(body.count)"])
+        try await begin(status, ["Content-Type": type, "Content-Length": "\(body.count)"])
         if request.method != .HEAD { try await writer.write(.body(.byteBuffer(ByteBuffer(bytes: body)))) }
         try await writer.write(.end(nil))
     }

@@ -14,6 +14,13 @@ public struct RegistrySettings: Codable, Sendable, Hashable {
     /// The address, without a final slash.
     public private(set) var upstream = Self.dockerHub
     public var login: Login?
+    private var cacheLimit: Int?
+
+    /// The most that the cache of images takes, in MB of 2²⁰ bytes.
+    public var cacheLimitMB: Int {
+        get { min(max(cacheLimit ?? 20 << 10, 0), 1 << 40) }
+        set { cacheLimit = newValue }
+    }
 
     public static let fileName = "registry.json"
     static let dockerHub = "https://registry-1.docker.io"

@@ -38,6 +38,9 @@ struct ImageManifest: Decodable {
         }
         var digest: String
         var platform: Platform?
+        var annotations: [String: String]?
+
+        var contentDigest: ContentDigest? { ContentDigest(digest) }
     }
 
     var mediaType: String?
@@ -66,6 +69,12 @@ struct ImageManifest: Decodable {
     var ownPlatform: Part? {
         manifests?.first { $0.platform?.os == "linux" && $0.platform?.architecture == Architecture.host.dockerName }
     }
+
+    /// The entries of a list that describe how ``ownPlatform`` was built.
+    var ownAttestations: [ContentDigest] {
+        guard let own = ownPlatform?.digest else { return [] }
+        return (manifests ?? []).filter { $0.annotations?["vnd.docker.reference.digest"] == own }.compactMap(\.contentDigest)
+    }
 }
 
 /// The files of a registry: see `docker/registry/v2` in the documentation of the Distribution project.
@@ -80,8 +89,26 @@ struct RegistryStorage: Sendable {
     func contains(_ digest: ContentDigest) -> Bool { FileManager.default.fileExists(atPath: file(of: digest).path) }
 
     /// The manifest to which a tag leads.
-    func digest(of repository: String, tag: String) -> ContentDigest? {
-        (try? String(contentsOf: link(repository, tag), encoding: .utf8)).flatMap { ContentDigest($0) }
+    func digest(of repository: String, tag: String) -> ContentDigest? { Self.read(link(repository, tag)) }
+
+    /// The newest manifest of a tag whose image is complete.
+    func completeDigest(of repository: String, tag: String) -> ContentDigest? {
+        [link(repository, tag), formerLink(repository, tag)].lazy.compactMap(Self.read).first(where: isComplete)
+    }
+
+    /// The present files of an image, for all platforms.
+    func parts(of digest: ContentDigest) -> Set<ContentDigest> {
+        guard let manifest = ImageManifest(file: file(of: digest)) else { return [] }
+        let layers = Set(manifest.blobs.compactMap(\.contentDigest).filter(contains))
+        return (manifest.manifests ?? []).compactMap(\.contentDigest).reduce(layers.union([digest])) { $0.union(parts(of: $1)) }
+    }
+
+    /// All manifests and layers.
+    var digests: [ContentDigest] {
+        func names(_ path: String) -> [String] {
+            (try? FileManager.default.contentsOfDirectory(atPath: "\(root.path)/blobs/sha256/\(path)")) ?? []
+        }
+        return names("").flatMap(names).compactMap { ContentDigest("sha256:\($0)") }
     }
 
     /// The time at which a tag was last set.
@@ -91,9 +118,9 @@ struct RegistryStorage: Sendable {
     func isComplete(_ digest: ContentDigest) -> Bool {
         guard let manifest = ImageManifest(file: file(of: digest)) else { return false }
         guard manifest.manifests == nil else {
-            return manifest.ownPlatform.flatMap { ContentDigest($0.digest) }.map(isComplete) ?? false
+            return manifest.ownPlatform?.contentDigest.map(isComplete) ?? false
         }
-        return manifest.blobs.allSatisfy { ContentDigest($0.digest).map(contains) ?? false }
+        return manifest.blobs.allSatisfy { $0.contentDigest.map(contains) ?? false }
     }
 
     var repositories: [String] {
@@ -120,9 +147,16 @@ struct RegistryStorage: Sendable {
     }
 
     func setTag(_ tag: String, of repository: String, to digest: ContentDigest) throws {
-        let file = link(repository, tag)
-        try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
-        try Data(digest.description.utf8).write(to: file, options: .atomic)
+        try Self.write(digest, to: link(repository, tag))
+    }
+
+    /// Keeps the image of a tag that moves, until the new one is complete.
+    func setFormerTag(_ tag: String, of repository: String, to digest: ContentDigest) throws {
+        try Self.write(digest, to: formerLink(repository, tag))
+    }
+
+    func remove(_ digest: ContentDigest) throws {
+        try FileManager.default.removeItem(at: file(of: digest).deletingLastPathComponent())
     }
 
     func removeTag(_ tag: String, of repository: String) throws {
@@ -132,9 +166,28 @@ struct RegistryStorage: Sendable {
     private func tagFolder(_ repository: String) -> URL { root.appending(path: "repositories/\(repository)/_manifests/tags") }
 
     private func link(_ repository: String, _ tag: String) -> URL { tagFolder(repository).appending(path: "\(tag)/current/link") }
+
+    private func formerLink(_ repository: String, _ tag: String) -> URL {
+        tagFolder(repository).appending(path: "\(tag)/former/link")
+    }
+
+    private static func read(_ link: URL) -> ContentDigest? {
+        (try? String(contentsOf: link, encoding: .utf8)).flatMap { ContentDigest($0) }
+    }
+
+    private static func write(_ digest: ContentDigest, to link: URL) throws {
+        try FileManager.default.createDirectory(at: link.deletingLastPathComponent(), withIntermediateDirectories: true)
+        try Data(digest.description.utf8).write(to: link, options: .atomic)
+    }
 }
 
 extension URL {
     /// Nil if the file does not exist.
     package var modificationDate: Date? { (try? FileManager.default.attributesOfItem(atPath: path))?[.modificationDate] as? Date }
+
+    /// 0 if the file does not exist.
+    var fileSize: UInt64 {
+        var status = stat()
+        return stat(path, &status) == 0 ? UInt64(status.st_size) : 0
+    }
 }

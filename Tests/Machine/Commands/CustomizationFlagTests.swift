@@ -27,12 +27,12 @@ import Testing
     }
 
     @Test(arguments: [
-        ("--engine-version 2", "Debian has Docker 20.10.24"), ("--engine-version 28.1", "but not 28.1"),
+        ("--engine-version 2", "knows Docker 20.10.24"), ("--engine-version 28.1", "but not 28.1"),
         ("--engine-version latest", "but not latest"), ("--engine-version https://example.org/docker.tgz", "#sha256=DIGEST"),
         ("--extra-disk large", "such as 10G"), ("--extra-disk 0", "between 1M"), ("--extra-network 10.0.0.0/24,mtu=5", "MTU 5"),
         ("--extra-network 10.0.0.0/24,ip=10.0.1.1", "not an assignable address"),
         ("--extra-network 10.0.0.0/24,fast", "of the form"),
-        ("--share a:/", "HOST:GUEST"), ("--share a:/b:ro", "more than the two parts"), ("--share a:/b/../etc", "HOST:GUEST"),
+        ("--share a:/", "HOST:GUEST"), ("--share a:/b:z", "more than the two parts"), ("--share a:/b/../etc", "HOST:GUEST"),
         ("--provision-package=-y", "not the name of a Debian package"), ("--provision-script /nowhere", "path of a text file"),
     ])
     func `wrong values are refused`(_ line: String, _ message: String) {

@@ -34,6 +34,6 @@ import Testing
         var options = EngineOptions()
         options.storageDriver = "vfs"
         let unit = try #require(EngineConfiguration(provider: "kvm", options: options, mirror: nil).localDropIn)
-        #expect(unit.contains("\nExecStart=@DOCKERD@ $DOCKER_OPTS "), "\(unit)")
+        #expect(unit.contains("\nExecStart=dockerd $DOCKER_OPTS "), "\(unit)")
     }
 }

@@ -30,7 +30,7 @@ struct HostShellTests {
             authority: "CA", certificate: "CERT", key: "KEY",
             engine: EngineConfiguration(provider: "virtualbox", options: options, mirror: nil))
         let dropIn = ContainerFolder.systemFiles(identity).first { $0.path == GuestSettings.dropInPath }
-        #expect(dropIn?.content.contains("/usr/sbin/dockerd $DOCKER_OPTS $EXTRA_ARGS -H fd:// --storage-driver vfs\n") == true)
+        #expect(dropIn?.content.contains("=dockerd $DOCKER_OPTS $EXTRA_ARGS -H fd:// --storage-driver vfs\n") == true)
     }
 
     @Test func `files of a new container keep owner, mode and content`() throws {

@@ -11,7 +11,7 @@ import Testing
 /// Requests that sshfs never sends, but root in a machine can.
 @Suite struct SFTPServerTests {
     private let temporary: TemporaryFolder
-    private let server: SFTPServer
+    private var server: SFTPServer
     private var shared: URL { temporary.url.appending(path: "shared") }
     private var secret: URL { temporary.url.appending(path: "secret") }
 
@@ -42,9 +42,21 @@ import Testing
         #expect(try grants(.open, "/file", numbers: [3, 0]))
         #expect(try grants(.setstat, "/file", numbers: [4, 0o4750]))
         #expect(try temporary.mode("shared/file") == 0o750)
-        #expect(try grants(.extended, "hardlink@openssh.com", "file", "second"))
-        #expect(try grants(.rename, "second", "third"))
+        #expect(try !grants(.extended, "hardlink@openssh.com", "file", "second"))
+        #expect(try grants(.rename, "file", "third"))
         #expect(try grants(.remove, "third"))
+    }
+
+    @Test mutating func `no request changes a read-only folder`() throws {
+        server = SFTPServer(ConfinedFolder(path: shared.resolvingSymlinksInPath().path), isReadOnly: true)
+        #expect(try [grants(.open, "file", numbers: [1, 0]), grants(.opendir, "/")] == [true, true])
+        for flags: UInt32 in [2, 3, 1 | 4, 1 | 8, 1 | 16] { #expect(try !grants(.open, "file", numbers: [flags, 0])) }
+        #expect(try !grants(.setstat, "file", numbers: [4, 0o777]))
+        #expect(try !grants(.remove, "file"))
+        #expect(try !grants(.mkdir, "new", numbers: [0]))
+        #expect(try !grants(.symlink, "file", "new"))
+        #expect(try !grants(.rename, "file", "new"))
+        #expect(try !grants(.extended, "posix-rename@openssh.com", "file", "new"))
     }
 
     @Test(arguments: ["../secret", "/../secret", "file/../../secret", "up/secret", "link", "secret\0", "..", "up/"])

@@ -1,5 +1,6 @@
 """Versions of the Docker Engine."""
 
+import platform
 from pathlib import Path
 
 import pytest
@@ -36,6 +37,32 @@ def test_an_upgrade_keeps_the_swarm_and_a_broken_engine_is_taken_back(server: in
     assert on("n1", "ls /usr/local/lib/docker-engine").split() == ["current", "debian"]
 
 
+def test_versions_come_from_dockers_archives_and_their_digests_are_recorded(server: int) -> None:
+    """Debian's engine takes the place of each archive, in a cache of its own."""
+    pack("docker.tgz")
+    digest, folder = sh("sha256sum docker.tgz").split()[0], f"linux/static/stable/{platform.machine()}"
+    sh(f"mkdir -p {folder}; for version in 27.5.1 28.5.2 29.7.2; do ln docker.tgz {folder}/docker-$version.tgz; done")
+    site = f"SWARMLAB_ENGINE_MIRROR=http://127.0.0.1:{server}/"
+    root = Path(__file__).parents[3]
+    table = (root / "Sources/Machine/Core/Scripts/engines.txt").read_text()
+    for number, version in [("27", "27.5.1"), ("28.x", "28.5.2"), ("29", "29.7.2")]:
+        # This mirror no longer has Debian's package.
+        output = sh(f"{site} MIRROR=http://127.0.0.1:{server}/gone MACHINE_CACHE_PATH=$PWD/cache machine image engine {number} || :")
+        if f"{version} {platform.machine()} - " in table:
+            assert f"docker-{version}.tgz, so the download is not checked. Its SHA-256 is {digest}" in output
+            assert "docker/dockerd" in sh(f"tar -tf {output.splitlines()[-1]}")
+        else:
+            assert f"has the digest {digest}" in output
+
+    rows = [
+        f"{version} x {known} https://download.docker.com/{folder}/docker-{version}.tgz"
+        for version, known in [("27.5.1", "-"), ("29.7.2", "ab")]
+    ]
+    Path("table").write_text("\n".join([*rows, rows[0].replace("27.5.1", "1.0")]))
+    assert "cannot download" in sh(f"{site} {root}/scripts/generate/engines table", fails=True)
+    assert [row.split()[2] for row in Path("table").read_text().splitlines()] == [digest, "ab", "-"]
+
+
 def test_packages_are_an_engine_with_the_containerd_store() -> None:
     sh("""mkdir -p packages tree/DEBIAN tree/usr/bin; tar -xf $(machine image engine 28) -C tree/usr/bin --strip-components 1
         printf 'Package: docker-ce\\nVersion: 28\\nArchitecture: all\\nMaintainer: none\\nDescription: none\\n' >tree/DEBIAN/control
@@ -56,7 +83,7 @@ def test_packages_are_an_engine_with_the_containerd_store() -> None:
 @pytest.mark.parametrize(
     ("prepare", "source", "message"),
     [
-        (":", "29", "download its archive from https://download.docker.com/"),
+        (":", "25", "download its archive from https://download.docker.com/"),
         (":", "missing.tgz", "missing.tgz does not exist"),
         ("echo '<html>' >page.tgz", "page.tgz", "neither a complete tar archive nor a Debian package"),
         ("mkdir docker; cp /usr/bin/true docker/docker; tar -czf client.tgz docker", "client.tgz", "contains no dockerd"),

@@ -34,3 +34,8 @@ steps:
 """)
     sh("lab run lab.yaml")
     assert 'has a fixed "ip"' in sh("lab up lab.yaml --instance second", fails=True)
+
+
+def test_large_packets_pass_a_card_with_a_large_mtu() -> None:
+    sh("machine create --extra-network 10.10.0.0/24,mtu=9000 n1 n2; machine restart n2")
+    on("n1", "ping -c 1 -w 20 -M do -s 8900 10.10.0." + sh("machine ip n2").rsplit(".", 1)[1])

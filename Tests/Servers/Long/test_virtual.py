@@ -58,3 +58,11 @@ def test_everything_survives_rewinds_and_restarts() -> None:
     assert "further disks need a virtual machine" in sh("lab up lab.yaml", fails=True)
     sh("MACHINE_LIGHT=0 lab run lab.yaml", timeout=3000)
     assert sh("ls /var/lib/libvirt/images/swarmlab | grep -E '^(v1|swarmlab-template)' || :") == ""
+
+
+def test_a_disk_takes_no_more_layers_than_libvirt_can_start() -> None:
+    Path("lab.yaml").write_text("{name: deep, machines: {v1: none}}")
+    sh("MACHINE_LIGHT=0 lab up lab.yaml; machine stop v1")
+    output = sh("for _ in $(seq 200); do lab checkpoint lab.yaml latest --replace >/dev/null; done", fails=True, timeout=1800)
+    assert "libvirt supports no more" in output
+    sh("machine start v1")

@@ -33,6 +33,7 @@ package final class FakeFleet: Fleet, Sendable {
         package var incomplete: Set<String> = []
         /// The time for which the first machine stands still in a checkpoint.
         package var checkpointPause: Duration?
+        package var processor: String?
         package var nextAddress = 101
         package var concurrent = 0
         package var mostConcurrent = 0
@@ -270,6 +271,14 @@ package final class FakeFleet: Fleet, Sendable {
     package func sshConfiguration(of name: String) async throws -> String { "Host \(name)" }
 
     package func standInNotice(for order: ImageOrder) async -> String? { nil }
+
+    package func standInNotice(about machines: [String]) -> String? { nil }
+
+    package func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws { record("prefetch \(image)") }
+
+    package func reviveFolders(of name: String) async throws -> Bool { false }
+
+    package var processor: String? { state.withLock { $0.processor } }
 
     package func loadImages(_ archive: URL, for lab: String?) async throws -> [LoadedImage] {
         record("load \(archive.lastPathComponent)")

@@ -3,6 +3,7 @@ import Foundation
 import LabCore
 import LabFile
 import LabHosts
+import MachineHost
 import Processes
 import SwarmlabVersion
 
@@ -137,7 +138,7 @@ struct RemoteCommand {
 
     /// Loads images of this computer's Docker there.
     private func send(_ images: [String]) async throws -> Int32 {
-        let archives = FileManager.default.temporaryDirectory.appending(path: "lab-images-\(UUID().uuidString)")
+        let archives = URL.largeTemporaryDirectory.appending(path: "lab-images-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: archives, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: archives) }
         var words = self.words

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
 import LabPage
 import MachineCore
 import MachineHost
@@ -70,7 +71,13 @@ struct PageOptions: ParsableArguments {
         var options = LabPage.Options()
         options.language = language
         options.hasLesson = hasLesson
-        if let (host, port) = listen.flatMap(Self.split) { (options.host, options.port) = (host, port) }
+        if let (host, port) = listen.flatMap(Self.split) {
+            (options.host, options.port) = (host, port)
+        } else if let origin = ProcessInfo.processInfo.environment["SWARMLAB_PAGE_URL"], !origin.isEmpty {
+            guard options.forward(to: origin) else {
+                throw LabError("SWARMLAB_PAGE_URL must be an address such as http://localhost:7000, not \"\(origin)\"")
+            }
+        }
         if !options.isLocal { options.credentials = try await credentials(store, names: options.names) }
         let root = store.folder.deletingLastPathComponent()
         try FileManager.default.createDirectory(

@@ -6,7 +6,7 @@ struct Pull: LabVerb {
         abstract: "Download the images of a lab, so that it can run offline later.",
         discussion: """
             The images of Docker Hub are kept in a cache that all labs of this host share. Exit status 1 if an \
-            image cannot be fetched.
+            image is not complete in that cache afterwards.
             """)
 
     @OptionGroup var options: LabOptions
@@ -20,9 +20,7 @@ struct Pull: LabVerb {
     func run() async throws {
         defer { options.removeUnusedInstance() }
         try await options.withLockedLab(lab, up: up) { workspace, progress in
-            let isComplete = try await ImagePull(workspace).run { image, reason in
-                progress(.note(reason.map { "\(image): \($0)" } ?? "\(image): ready"))
-            }
+            let isComplete = try await ImagePull(workspace).run { image, state in progress(.note("\(image): \(state)")) }
             progress.finish()
             if !isComplete { throw ExitCode(1) }
         }

@@ -4,12 +4,17 @@ import LabCore
 import LabFile
 
 struct Validate: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Check a lab file and report errors with line and column.")
+    static let configuration = CommandConfiguration(
+        abstract: "Check a lab file and report errors with line and column.",
+        discussion: "Also objects to what lab up would refuse, such as a missing folder, file or image.")
 
     @OptionGroup var options: LabOptions
 
     @Option(help: "Output format: text, or json with the keys name, steps, strict, faithful and testOrchestrator.")
     var format = OutputFormat.text
+
+    @Flag(help: "Check only the lab file, and not the folders, files and images that it names.")
+    var fileOnly = false
 
     @Argument(help: "The lab file.", completion: .file(extensions: ["yaml", "yml"]))
     var file: String?
@@ -19,6 +24,8 @@ struct Validate: AsyncParsableCommand {
         let found: LabLocator.Found
         do {
             found = try options.find(file)
+            let problems = fileOnly ? [] : await LabValidation(found).problems()
+            guard problems.isEmpty else { throw InvalidLabFile(file: found.file.shownPath, diagnostics: problems) }
         } catch let error as InvalidLabFile {
             Terminal.print(error.description, to: format == .json ? .errors : .output)
             if format == .json { try Terminal.print(json: ErrorReport(event: nil, error: error.description, exitStatus: 1)) }

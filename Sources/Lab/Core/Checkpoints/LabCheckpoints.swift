@@ -83,6 +83,7 @@ public struct LabCheckpoints: Sendable {
             // During a fault, the swarm need not become healthy.
             swarm: faults.isEmpty ? try await SwarmHealth.capture(lab, states: answers) : nil)
         checkpoint.faults = faults
+        checkpoint.processor = state.isLight ? nil : lab.fleet.processor
         checkpoint.unresponsive = Set(running).subtracting(answers.keys).sorted()
         try updateState { $0.checkpoints.append(checkpoint) }
         for machine in machines { lab.events(.machine(machine.name, "saving checkpoint \"\(name)\"")) }
@@ -139,6 +140,12 @@ public struct LabCheckpoints: Sendable {
         let checkpoint = try find(name)
         try await checkMachines(of: checkpoint)
         try await removeIncomplete()
+        if let saved = checkpoint.processor, saved != lab.fleet.processor {
+            lab.events(
+                .note(
+                    "Checkpoint \"\(name)\" was saved with \(saved), and this computer has changed since. If machines crash or hang "
+                        + "after the rewind, restart them, and save a new checkpoint"))
+        }
         // If interrupted, the lab is a mix of both states. `lab ls` shows it as incomplete, and another rewind repairs it.
         try updateState { $0.isComplete = false }
         let machines = checkpoint.machines.map(\.name)

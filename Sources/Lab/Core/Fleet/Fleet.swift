@@ -25,6 +25,9 @@ public protocol Fleet: Sendable {
     /// True if this computer should use containers, because it has to emulate virtual machines.
     func shouldBeLight() async -> Bool
 
+    /// The kernel, processor and microcode of this computer, on which saved memory depends; nil if machines are emulated.
+    var processor: String? { get }
+
     /// Creates and starts a machine, and returns when its engine responds. `log` receives progress, one line at a time. If it
     /// throws or is cancelled, nothing of the machine remains.
     func create(_ request: CreateRequest, log: @escaping @Sendable (String) -> Void) async throws
@@ -43,6 +46,9 @@ public protocol Fleet: Sendable {
 
     /// Starts a stopped machine and returns when its engine responds.
     func start(_ name: String) async throws
+
+    /// Starts the server of a running machine's shared folders if it has ended, and returns true then.
+    func reviveFolders(of name: String) async throws -> Bool
 
     /// Shuts a machine down gracefully.
     func stop(_ name: String) async throws
@@ -99,6 +105,12 @@ public protocol Fleet: Sendable {
 
     /// Returns a line that names the stand-ins, if machines get them in place of public images.
     func standInNotice(for order: ImageOrder) async -> String?
+
+    /// Returns a line that names the stand-ins that these machines got because Docker Hub could not be reached.
+    func standInNotice(about machines: [String]) -> String?
+
+    /// Downloads an image, so that the machines of a lab can pull it without a network.
+    func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws
 
     /// The machines' addresses and subnets, for `NO_PROXY`: no proxy reaches them.
     func directAddresses() async -> [String]

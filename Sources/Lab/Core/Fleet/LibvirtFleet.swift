@@ -45,6 +45,8 @@ public struct LibvirtFleet: Fleet {
 
     public func shouldBeLight() async -> Bool { await machines.shouldBeLight() }
 
+    public var processor: String? { machines.acceleratingProcessor }
+
     public func create(_ request: CreateRequest, log: @escaping @Sendable (String) -> Void) async throws {
         try await machines.create(request, log: log)
     }
@@ -62,6 +64,8 @@ public struct LibvirtFleet: Fleet {
     }
 
     public func start(_ name: String) async throws { try await machines.machine(name).start { _ in } }
+
+    public func reviveFolders(of name: String) async throws -> Bool { try await SharedFolders(machines.machine(name)).revive() }
 
     public func stop(_ name: String) async throws {
         await machines.disconnect([name])
@@ -86,6 +90,7 @@ public struct LibvirtFleet: Fleet {
     ) async throws -> CommandResult {
         let machine = try machines.machine(name)
         _ = try await machine.address()
+        try await SharedFolders(machine).revive()
         var client = machine.ssh
         client.sharesConnection = true
         do {
@@ -125,6 +130,12 @@ public struct LibvirtFleet: Fleet {
 
     public func standInNotice(for order: ImageOrder) async -> String? { await machines.standInNotice(for: order) }
 
+    public func standInNotice(about names: [String]) -> String? { StandInRecord(store: machines.store).notice(about: names) }
+
+    public func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws {
+        try await ImagePrefetch(store: machines.store, owner: lab, order: order).fetch(image)
+    }
+
     public func directAddresses() async -> [String] {
         let drivers = machines.all().compactMap { try? $0.machine.get().configuration.driver }
         var subnets = Set(drivers.compactMap(\.hostOnlyCIDR))
@@ -157,12 +168,14 @@ public struct LibvirtFleet: Fleet {
     public func shell(on name: String, asRoot: Bool) async throws -> Int32 {
         let machine = try machines.machine(name)
         _ = try await machine.address()
+        try await SharedFolders(machine).revive()
         return try await machine.ssh.command(asRoot ? ["-t", "sudo -i"] : []).runAttached()
     }
 
     public func runAttached(_ command: String, on name: String, output: @escaping OutputHandler) async throws -> Int32 {
         let machine = try machines.machine(name)
         _ = try await machine.address()
+        try await SharedFolders(machine).revive()
         return try await machine.ssh.command(["--", command]).runAttached()
     }
 

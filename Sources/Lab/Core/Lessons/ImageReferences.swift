@@ -49,45 +49,26 @@ public struct ImagePull: Sendable {
 
     public init(_ lab: Workspace) { self.lab = lab }
 
-    /// - Parameter report: receives each image with the reason if it cannot be fetched.
+    /// - Parameter report: receives each image with its state.
     /// - Returns: true if all images are there.
-    public func run(report: @Sendable (String, String?) -> Void) async throws -> Bool {
+    public func run(report: @Sendable (String, String) -> Void) async throws -> Bool {
         let images = ImageReferences.all(in: lab.topology)
         guard !images.isEmpty else { throw LabError("lab \"\(lab.name)\" names no images") }
-        if let machine = try await lab.machines().first(where: { $0.state == .running }) {
-            return try await pull(images, on: machine.name, report)
-        }
-        guard try lab.store.load(lab.name) == nil else {
-            throw LabError("no machine of lab \"\(lab.name)\" is running; start them with \(lab.command("up"))")
-        }
-        // One machine is enough.
-        var topology = lab.topology
-        topology.steps = []
-        topology.machines = topology.machines.prefix(1).map { machine in
-            var machine = machine
-            (machine.role, machine.creation) = (.none, .up)
-            return machine
-        }
-        let small = Workspace(
-            topology: topology, file: lab.file, source: lab.source, fleet: lab.fleet, store: lab.store, events: lab.events)
-        _ = try await LabUp(small).run()
-        let result: Result<Bool, any Error>
-        do { result = .success(try await pull(images, on: topology.machines[0].name, report)) } catch { result = .failure(error) }
-        _ = try await uninterrupted {
-            try await LabDown(small.name, fleet: small.fleet, store: small.store, events: small.events).run()
-        }
-        return try result.get()
-    }
-
-    private func pull(_ images: [String], on machine: String, _ report: @Sendable (String, String?) -> Void) async throws -> Bool
-    {
         var isComplete = true
         for image in images {
-            lab.events(.machine(machine, "fetching \(image)"))
-            let result = try await lab.fleet.run(
-                "docker pull --quiet \(image)", on: machine, input: nil, timeout: .seconds(1800), output: { _, _ in })
-            report(image, result.succeeded ? nil : result.errorText.nonEmptyLines.last ?? "docker pull failed")
-            isComplete = isComplete && result.succeeded
+            guard image.prefixMatch(of: #/(localhost|127\.0\.0\.1):/#) == nil else {
+                report(image, "comes from a registry in the lab")
+                continue
+            }
+            lab.events(.note("Fetching \(image)"))
+            do {
+                try await lab.fleet.prefetch(image, for: lab.name, order: lab.topology.imageOrder)
+                report(image, "ready")
+            } catch {
+                try Task.checkCancellation()
+                report(image, "not in the cache: \(error)")
+                isComplete = false
+            }
         }
         return isComplete
     }

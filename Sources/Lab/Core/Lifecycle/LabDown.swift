@@ -25,6 +25,7 @@ public struct LabDown: Sendable {
         guard let state = try store.load(name) else { return [] }
         await store.endRun(of: name)
         let present = try await fleet.machines().map(\.name).filter(state.machines.contains)
+        if let notice = fleet.standInNotice(about: present) { events(.note(notice)) }
         // A killed command leaves machines that run, but are not listed yet.
         for machine in state.machines where !present.contains(machine) { try await fleet.remove(machine) }
         var remaining = present

@@ -179,7 +179,12 @@ public struct LabUp: Sendable {
                 missing.append(wanted)
                 continue
             }
-            if machine.state == .running { lab.events(.machineDone(wanted.name, "is running")) } else { inactive.append(machine) }
+            guard machine.state == .running else {
+                inactive.append(machine)
+                continue
+            }
+            let isRevived = try await lab.fleet.reviveFolders(of: machine.name)
+            lab.events(.machineDone(wanted.name, isRevived ? "is running, and has its shared folders again" : "is running"))
         }
         for machine in present where machine.state == nil && missing.contains(where: { $0.name == machine.name }) {
             // The store has an entry, but the virtual machine is gone.

@@ -166,7 +166,10 @@ public struct LabRun: Sendable {
 
     private func takeDown(_ wasUp: Bool, keeps: Bool = false) async throws {
         // Steps can form the swarm, and change its managers.
-        if wasUp || options.keepsLab || keeps { await DockerContext.update(for: lab) }
+        if wasUp || options.keepsLab || keeps {
+            await DockerContext.update(for: lab)
+            if let notice = lab.fleet.standInNotice(about: lab.topology.machines.map(\.name)) { lab.events(.note(notice)) }
+        }
         if wasUp { return lab.events(.note("Lab \"\(lab.name)\" was up before, so it stays up")) }
         if options.keepsLab || keeps {
             return lab.events(.note("Lab \"\(lab.name)\" stays up; take it down with: \(lab.command("down"))"))

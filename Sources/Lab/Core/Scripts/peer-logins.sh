@@ -10,6 +10,7 @@ put() { # OWNER MODE PATH BASE64
 }
 mkdir -p /etc/ssh/ssh_config.d
 put docker 600 "$1" "$2"
-# docker-machine writes the first file of authorized keys, and users may do so, too.
-put docker 600 /home/docker/.ssh/authorized_keys2 "$3"
+# docker-machine writes the first file of authorized keys, and users may do so, too. The second has those of the provisioning.
+keys=/home/docker/.ssh/authorized_keys2 key=$(printf %s "$3" | base64 -d)
+grep -qsxF -e "$key" $keys || put docker 600 $keys "$({ echo "$key"; cat $keys 2>/dev/null; } | base64)"
 put root 644 /etc/ssh/ssh_config.d/lab.conf "$4"

@@ -1,5 +1,6 @@
 import Foundation
 import LabFile
+import MachineHost
 import MachineRegistry
 import Processes
 
@@ -70,7 +71,7 @@ public enum LocalImage: Sendable {
         case .archive(let file): return try await body(file)
         case .built(let name, let engine):
             events(.note("Reading \(name) from \(engine)"))
-            let archive = FileManager.default.temporaryDirectory.appending(path: "lab-image-\(UUID().uuidString).tar")
+            let archive = URL.largeTemporaryDirectory.appending(path: "lab-image-\(UUID().uuidString).tar")
             defer { try? FileManager.default.removeItem(at: archive) }
             try await Self.save(name, from: engine, to: archive.path)
             return try await body(archive)

@@ -35,6 +35,8 @@ public struct Checkpoint: Codable, Sendable, Equatable {
 
     public var name: String
     public var created: Date
+    /// The ``Fleet/processor`` that has run the machines.
+    public var processor: String?
     public var machines: [Machine]
     /// Nil if no run created the checkpoint.
     public var progress: Progress?

@@ -136,6 +136,7 @@ extension LabFileReader {
                 named[index].machine.request.customization.isFileServer = true
             }
         }
+        for index in named.indices { named[index].machine.line = named[index].node.mark?.line ?? 1 }
         check(named, lab)
         return named
     }

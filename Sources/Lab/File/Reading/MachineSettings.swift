@@ -40,7 +40,12 @@ struct MachineSettings {
             guard IPv4Subnet.isHostAddress(text) else { throw LabError("\"\(text)\" is not an address such as 192.168.99.10") }
             return text
         }
-        disks = reader.entries("disks")?.compactMap { reader.findings.size($0, "an entry of \"disks\"", in: 1...16_777_216) }
+        disks = reader.entries("disks")?.compactMap { node in
+            if let number = node.scalar.flatMap({ Int($0.string) }), (1..<100).contains(number) {
+                reader.findings.warning(node, "this disk has \(number) MB; write \(number)G for gigabytes, or \(number)M")
+            }
+            return reader.findings.size(node, "an entry of \"disks\"", in: 1...16_777_216)
+        }
         cards = reader.entries("networks")?.compactMap { Self.readCard($0, reader.findings) }
         folders = reader.parsedEntries("folders", PathPair.init)
         if let provision = reader.mapping("provision", "\"provision\" of \(reader.what)", keys: LabKeys.provision) {

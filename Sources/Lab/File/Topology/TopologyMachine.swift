@@ -21,6 +21,8 @@ public struct TopologyMachine: Sendable {
     public var labels: [String: String] = [:]
     public var availability = Availability.active
     public var creation = Creation.up
+    /// The line of the lab file that describes the machine.
+    public var line = 1
 
     public init(name: String, role: Role = .worker) {
         request = CreateRequest(name: name)

@@ -37,7 +37,7 @@ enum CreateFlags {
     ]
 
     static let engineVersionUsage =
-        "Version of Docker: 20.10, 26, 28, its static archive, a directory with its packages, or URL#sha256=DIGEST"
+        "Version of Docker: 20.10, 26, 27, 28, 29, its static archive, a directory with its packages, or URL#sha256=DIGEST"
 
     static let customization: [Flag] = [
         .string("engine-version", env: "MACHINE_ENGINE_VERSION", usage: engineVersionUsage),
@@ -46,8 +46,13 @@ enum CreateFlags {
         .bool("file-server", usage: "Export /srv/nfs to the other machines with NFS"),
         .strings("provision-file", usage: "File or directory to copy into the machine (HOST:GUEST)"),
         .strings("provision-package", usage: "Debian package to install"),
-        .strings("provision-script", usage: "Script to run as root, once for all machines with the same provisioning"),
-        .strings("share", usage: "Directory of the host that the machine can read and write (HOST:GUEST)"),
+        .strings(
+            "provision-script",
+            usage:
+                "Script to run as root, once for all machines with the same provisioning, or on each if it names a shared folder"),
+        .strings(
+            "share", usage: "Directory of the host that the machine can read and write (HOST:GUEST), or only read (HOST:GUEST:ro)"
+        ),
     ]
 
     static let orchestratorUsage = "Orchestrator of the swarm: swarmd or engine (Docker's Swarm mode)"

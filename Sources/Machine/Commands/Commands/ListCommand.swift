@@ -98,6 +98,7 @@ enum ListCommand {
         }
         do {
             status.url = try await machine.url()
+            status.error = SharedFolders(machine).problem
             if queriesEngine { status.version = try await machine.engineVersion(timeout: timeout) }
         } catch { status.error = "Unable to query docker version: \(error)" }
         return status

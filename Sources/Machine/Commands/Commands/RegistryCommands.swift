@@ -1,4 +1,5 @@
 import Foundation
+import GoFlags
 import MachineModel
 import MachineRegistry
 
@@ -10,6 +11,15 @@ enum RegistryCommands {
             Verb("start", usage: "Start the image registry", argumentsUsage: "", run: start),
             Verb("stop", usage: "Stop the registry", argumentsUsage: "", run: stop),
             Verb("status", usage: "Show whether the registry is running, and its address", argumentsUsage: "", run: status),
+            Verb("ls", usage: "List the images in the cache of Docker Hub", argumentsUsage: "", run: ls),
+            Verb(
+                "rm", usage: "Remove images from the cache", argumentsUsage: "[image...]",
+                flags: [.bool("all, a", usage: "Empty the cache")], run: rm),
+            Verb(
+                "limit", usage: "Set the most that the cache takes",
+                description:
+                    "Argument is a size such as 50G; default is 20G. A full cache keeps its images, and takes no new ones.",
+                argumentsUsage: "size", run: limit),
             Verb(
                 "login", usage: "Fetch images from Docker Hub as this user",
                 description:
@@ -26,6 +36,42 @@ enum RegistryCommands {
         let registry = try await session.machines.startRegistry()
         Terminal.out("Serving container images at \(registry.url)")
         return 0
+    }
+
+    static func ls(_ session: Session) async throws -> Int32 {
+        let rows = CacheContents(store: session.machines.store).images.map {
+            "\($0.name)\t\($0.bytes >> 20)MiB\t\($0.isComplete ? "yes" : "no")\t\($0.date.formatted(.iso8601))\n"
+        }
+        Terminal.raw(TabWriter.listing.format("IMAGE\tSIZE\tCOMPLETE\tLAST PULL\n" + rows.joined()))
+        Terminal.error(try usage(session))
+        return 0
+    }
+
+    static func rm(_ session: Session) async throws -> Int32 {
+        guard session.names.isEmpty == session.invocation.flags.bool("all") else {
+            throw UsageError(output: session.invocation.help, message: "Error: Expected either names of images or --all")
+        }
+        let cache = CacheContents(store: session.machines.store)
+        if session.names.isEmpty { try cache.removeAll() } else { try cache.remove(session.names) }
+        Terminal.out(try usage(session))
+        return 0
+    }
+
+    static func limit(_ session: Session) async throws -> Int32 {
+        guard session.names.count == 1, let size = Int(megabytes: session.names[0]) else {
+            throw UsageError(output: session.invocation.help, message: "Error: Expected a size such as 50G as an argument")
+        }
+        var settings = try RegistrySettings.current(store: session.machines.store)
+        settings.cacheLimitMB = size
+        try settings.save(in: session.machines.store)
+        Terminal.out(try usage(session))
+        return 0
+    }
+
+    private static func usage(_ session: Session) throws -> String {
+        let store = session.machines.store
+        return
+            "The cache takes \(CacheContents(store: store).bytes >> 20) of \(try RegistrySettings(store: store).cacheLimitMB) MiB."
     }
 
     static func login(_ session: Session) async throws -> Int32 {
@@ -79,6 +125,8 @@ enum RegistryCommands {
         for registry in running {
             Terminal.out("Serving container images at \(registry.url) (pid \(registry.processID ?? 0))")
         }
+        let store = session.machines.store
+        if let notice = StandInRecord(store: store).notice(about: store.names()) { Terminal.error(notice) }
         return running.isEmpty ? 1 : 0
     }
 }

@@ -1,3 +1,4 @@
+import MachineCore
 import MachineModel
 
 /// `ssh`: replaces this process with the system's ssh, which keeps its streams, terminal and exit status.
@@ -12,6 +13,7 @@ enum SSHCommand {
         guard try await machine.state() == .running else {
             throw MachineError.failed("Error: Cannot run SSH command: Host \"\(name)\" is not running")
         }
+        try await SharedFolders(machine).revive()
         try machine.ssh.command(Array(session.names.dropFirst())).replaceProcess()
     }
 }

@@ -7,7 +7,9 @@ enum ShareCommand {
         description: Verb.oneMachine, run: run)
 
     static func run(_ session: Session) async throws -> Int32 {
-        try await SharedFolders(session.machines.machine(session.machineName())).serve()
+        // Provisioning scripts need the folders before the machine is complete.
+        let staged = session.names.first.flatMap(session.machines.stagedMachine)
+        try await SharedFolders(staged ?? session.machines.machine(session.machineName())).serve()
         return 0
     }
 }

@@ -23,6 +23,22 @@ extension LibvirtDriver {
         return DomainXML.diskPath(in: try checkpoint.xml(connection), target: disk.target)
     }
 
+    /// The most layers of a disk. libvirt starts no machine with more than 200, including the template and the guest image.
+    private static let maxLayers = 190
+
+    /// - Throws: `MachineError.failed` if the disk cannot take the layer of another checkpoint.
+    func checkDepth(_ connection: Connection) throws {
+        let pool = try DiskPool.ensure(connection)
+        let layers = try pool.layers(of: domainName)
+        guard layers.count >= Self.maxLayers else { return }
+        let below = Dictionary(try layers.map { (try $0.path, try $0.backingPath) }) { first, _ in first }
+        let chain = sequence(first: try currentLayer(of: disks[0], connection, pool) ?? "") { below[$0] ?? nil }
+        guard Array(chain.prefix(Self.maxLayers)).count == Self.maxLayers else { return }
+        throw MachineError.failed(
+            "the disk of \"\(name)\" has \(Self.maxLayers) layers, one for each checkpoint that led here, and libvirt supports no more: "
+                + "rewind to an early checkpoint, or create the machine again")
+    }
+
     @discardableResult
     func requireRunningDomain(_ connection: Connection) throws -> Domain {
         guard let domain = try domain(connection), try domain.state().state == .running else {

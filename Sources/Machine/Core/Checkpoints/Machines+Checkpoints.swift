@@ -60,6 +60,7 @@ extension Machines {
             if try DiskPool.ensure(connection, refreshed: true).checkpoint(checkpoint, of: driver.domainName) != nil {
                 throw MachineError.failed("\"\(driver.name)\" already has a checkpoint \"\(checkpoint)\"")
             }
+            try driver.checkDepth(connection)
         }
         var (running, stopped): ([LibvirtDriver], [LibvirtDriver]) = ([], [])
         for driver in drivers {

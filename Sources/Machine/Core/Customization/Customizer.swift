@@ -39,6 +39,11 @@ struct Customizer: Sendable {
             log("Copying \(pair.host) to \(pair.guest)...")
             try await copy(pair)
         }
+        if !customization.scripts.isEmpty, customization.files.contains(where: Self.configuresEngine) {
+            log("Restarting the engine with these files...")
+            try await run(
+                ShellScript(PackageResources.restart_engine_sh).text, doing: "starting the engine with the provisioned files")
+        }
         if !customization.packages.isEmpty {
             log("Installing \(customization.packages.joined(separator: ", "))...")
             try await run(
@@ -48,7 +53,42 @@ struct Customizer: Sendable {
             log("Installing the file server...")
             try await run(ShellScript(PackageResources.serve_files_sh).text, doing: "installing the file server")
         }
-        for script in customization.scripts {
+        try await run(customization.scripts)
+    }
+
+    /// Gives a machine that has started from a layer what the layer cannot hold. Its shared folders must be mounted.
+    func complete(_ request: CreateRequest) async throws {
+        // A start empties these folders.
+        for pair in request.customization.files where pair.isInside("/tmp") || pair.isInside("/run") { try await copy(pair) }
+        if !request.sharedCustomization.isEmpty, let gateway = try await machine.driver.gateway() {
+            try await shell.check(ProvisioningScript.program([ProvisioningScript.putResolver(gateway)]), doing: "provisioning")
+        }
+        guard !request.ownScripts.isEmpty else { return }
+        log("The provisioning names a shared folder, so its scripts run on each machine.")
+        try await SharedFolders(machine).whileServing { try await run(request.ownScripts) }
+    }
+
+    /// - Throws: `MachineError.failed` if provisioning has written to a place that a shared folder will hide.
+    func checkNothingIsHidden(by folders: [PathPair]) async throws {
+        guard !folders.isEmpty else { return }
+        let script = #"for folder; do find "$folder" ! -type d -newer /etc/machine-id -print -quit; done 2>/dev/null; :"#
+        let found = try await shell.check(
+            ShellWord.quote(all: ["sh", "-c", script, "sh"] + folders.map(\.guest)), doing: "provisioning")
+        guard let file = found.split(separator: "\n").first else { return }
+        throw MachineError.failed(
+            "provisioning has written \(String(file.prefix(200)).printable), which a shared folder would hide")
+    }
+
+    private static func configuresEngine(_ pair: PathPair) -> Bool {
+        let settings = [
+            DaemonFile.path, "/etc/docker/profile", "/etc/default/docker", "/etc/systemd/system/docker.service.d",
+            "/var/lib/boot2docker",
+        ]
+        return settings.contains { pair.isInside($0) || "\($0)/".hasPrefix("\(pair.guest)/") }
+    }
+
+    private func run(_ scripts: [String]) async throws {
+        for script in scripts {
             let title = script.split(whereSeparator: \.isNewline).first { !$0.hasPrefix("#") }?.prefix(60) ?? ""
             log("Running \(String(title).printable)...")
             try await run(script.replacing("\r\n", with: "\n"), doing: "the provisioning script \"\(String(title).printable)\"")
@@ -65,6 +105,7 @@ struct Customizer: Sendable {
         let arguments = [
             machine.configuration.driver.sshUser, key.trimmingCharacters(in: .whitespacesAndNewlines),
             machine.configuration.driver.ipAddress, Data(settings.utf8).base64EncodedString(),
+            try await machine.driver.gateway() ?? "",
         ]
         try await shell.check(
             ShellScript(PackageResources.seal_layer_sh).text(with: arguments), doing: "provisioning", timeout: Self.timeout)
@@ -72,17 +113,19 @@ struct Customizer: Sendable {
     }
 
     private func copy(_ pair: PathPair) async throws {
-        guard (try? URL(filePath: pair.host).resourceValues(forKeys: [.isDirectoryKey]))?.isDirectory != true else {
+        let script = ShellScript(PackageResources.place_file_sh).text
+        let owner = pair.isInside(PathPair.home) ? machine.configuration.driver.sshUser : "root"
+        guard !pair.isFolder else {
             let packed = try await Command("tar", ["-c", "-C", pair.host, "."]).run()
             guard packed.succeeded else { throw MachineError.failed("cannot read \(pair.host): \(packed.errorText)") }
-            return try await shell.extract(packed.standardOutput, into: pair.guest, options: ["--no-overwrite-dir"])
+            try await shell.extract(packed.standardOutput, into: pair.guest, options: ["--no-overwrite-dir"])
+            if owner != "root" { try await run(script, [owner, pair.guest], doing: "copying \(pair.host)") }
+            return
         }
         let (staged, name) = ("/var/tmp/provisioned", URL(filePath: pair.host).lastPathComponent)
         let mode = try FileManager.default.attributesOfItem(atPath: pair.host)[.posixPermissions] as? Int ?? 0o644
         try await shell.write(try Data(contentsOf: URL(filePath: pair.host)), to: staged)
-        // As with cp, a file goes into a folder that exists.
-        let script = #"[ ! -d "$3" ] || set -- "$1" "$2" "$3/$4"; install -D -m "$1" "$2" "$3" && rm "$2""#
-        try await run(script, [String(mode & 0o755, radix: 8), staged, pair.guest, name], doing: "copying \(pair.host)")
+        try await run(script, [owner, pair.guest, staged, name, String(mode & 0o755, radix: 8)], doing: "copying \(pair.host)")
     }
 
     private func run(_ script: String, _ arguments: [String] = [], doing what: String) async throws {

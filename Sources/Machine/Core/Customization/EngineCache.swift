@@ -18,7 +18,10 @@ public struct EngineCache: Sendable {
         let (name, arguments): (String, [String])
         switch source.origin {
         case .image: return nil
-        case .debian(let suite, let series): (name, arguments) = (series, ["debian", suite, series])
+        case .debian(let suite, let version):
+            let series = version.split(separator: ".").prefix(2).joined(separator: ".")
+            (name, arguments) = (series, ["debian", suite, series] + (try Self.download(version)))
+        case .release(let version): (name, arguments) = (version, ["download"] + (try Self.download(version)))
         case .file(let path): (name, arguments) = (try Self.fingerprint(of: path), ["file", path])
         case .download(let url, let sha256): (name, arguments) = (String(sha256.prefix(24)), ["download", url, sha256])
         }
@@ -40,12 +43,21 @@ public struct EngineCache: Sendable {
             let reason = result.errorText.trimmingCharacters(in: .whitespacesAndNewlines).suffix(1000)
             throw MachineError.failed("cannot get Docker \(source): \(reason)")
         }
+        for line in result.text.split(separator: "\n") { log(String(line)) }
         try Self.checkPrograms(in: work.appending(path: "docker"), of: source)
         let packed = work.appending(path: "engine.tar")
         try await Command("tar", ["-cf", packed.path, "--owner=0", "--group=0", "-C", work.path, "docker"]).output()
         try FileHandle(forUpdating: packed).synchronize()
         try FileManager.default.moveItem(at: packed, to: archive)
         return archive
+    }
+
+    /// Returns the address and the digest of a version's static archive, for `fetch-engine.sh`.
+    private static func download(_ version: String) throws -> [String] {
+        guard let release = EngineRelease(version) else {
+            throw MachineError.failed("Docker has no archive of version \(version) for this processor: give the path of one")
+        }
+        return [release.url, release.sha256 ?? ""]
     }
 
     private static func checkPrograms(in folder: URL, of source: EngineSource) throws {

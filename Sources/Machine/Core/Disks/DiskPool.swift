@@ -180,8 +180,13 @@ struct DiskPool: Sendable {
     }
 
     /// The path of a machine's console log, next to its disk; nil if the pool is not a folder.
-    func consoleLog(of machine: String) throws -> String? {
-        try pool.targetPath.map { "\($0)/\(Self.consoleName(machine))" }
+    func consoleLog(of machine: String) throws -> String? { Self.consoleLog(of: machine, inPool: try pool.xml()) }
+
+    /// SELinux lets virtlogd write only to libvirt's own folder, which only root can read. libvirt shows the label of the pool then.
+    static func consoleLog(of machine: String, inPool xml: String) -> String? {
+        guard let pool = XMLReader(xml), let folder = pool.text(at: "/pool/target/path") else { return nil }
+        let isLabelled = pool.text(at: "/pool/target/permissions/label") != nil
+        return "\(isLabelled ? "/var/log/libvirt/qemu" : folder)/\(consoleName(machine))"
     }
 
     /// Rescans the pool's folder for files that libvirt did not create.

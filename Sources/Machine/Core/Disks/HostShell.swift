@@ -12,7 +12,9 @@ struct HostShell: Sendable {
 
     /// The last line of the output of a script that has ended.
     private static let end = "\nend\n"
-    private static let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+    private static let preamble =
+        "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n"
+        + ShellScript(PackageResources.enter_profile_sh).text
 
     /// - Parameters:
     ///   - script: for `sh`. It ends with the first command that fails.
@@ -24,7 +26,7 @@ struct HostShell: Sendable {
     func run(_ script: String, _ arguments: [String], doing what: String) async throws -> String {
         let result: (status: Int?, output: String)
         if geteuid() == 0 {
-            let direct = try await Command("/bin/sh", ["-c", "\(Self.path)\nset -eu\n\(script)", "sh"] + arguments).run()
+            let direct = try await Command("/bin/sh", ["-c", "\(Self.preamble)\nset -eu\n\(script)", "sh"] + arguments).run()
             result = (Int(direct.status), direct.errorText + direct.text)
         } else {
             result = try await runInContainer(script, arguments)
@@ -40,7 +42,7 @@ struct HostShell: Sendable {
     /// method stops it. Cancellation does not interrupt it, because the script cleans up after itself.
     private func runInContainer(_ script: String, _ arguments: [String]) async throws -> (status: Int?, output: String) {
         let name = "swarmlab-\(UUID().uuidString.lowercased())"
-        let wrapper = "exec >\"$0\" 2>&1\n\(Self.path)\n(\nset -eu\n\(script)\n)\nprintf '\\n%s\\nend\\n' \"$?\"\nsleep 60"
+        let wrapper = "exec >\"$0\" 2>&1\n\(Self.preamble)\n(\nset -eu\n\(script)\n)\nprintf '\\n%s\\nend\\n' \"$?\"\nsleep 60"
         return try await host.perform { connection in
             let output = try DiskPool.ensure(connection).pool.createVolume(
                 xml: DiskPool.xml(name: name, bytes: 1, format: "raw", mode: "0600"))

@@ -34,10 +34,12 @@ struct HostKernel: Sendable, Equatable {
             inotifyLimit: limit.flatMap { Int($0.trimmingCharacters(in: .newlines)) } ?? .max, machines: machines)
     }
 
-    /// Loads the modules and raises the limit, until the next reboot.
+    /// Loads the modules and the profile for AppArmor, and raises the limit, until the next reboot.
     ///
     /// - Throws: `MachineError.failed` if the limit is too low and cannot be raised. Most things work without the modules.
     static func prepare(for orchestrator: Orchestrator, host: LibvirtHost, store: MachineStore, log: Log) async throws {
+        // Each script of that shell loads the profile.
+        if lacksProfile { _ = try? await HostShell(host: host).run(":", [], doing: "loading the profile for AppArmor") }
         let machines = try await host.perform { try $0.domains().count }
         guard current(for: orchestrator, machines: machines).isChangeable else { return }
         let lock = try await FileLock.acquire(store.kernelLock)
@@ -55,6 +57,15 @@ struct HostKernel: Sendable, Equatable {
         let after = current(for: orchestrator, machines: machines)
         if let finding = after.limitFinding, finding.verdict == .bad { throw MachineError.failed(finding.sentence) }
         if let finding = after.moduleFinding { log(finding.sentence) }
+    }
+
+    /// True if AppArmor is on, and does not show the profile of `enter-profile.sh`.
+    private static var lacksProfile: Bool {
+        guard (try? String(contentsOfFile: "/sys/module/apparmor/parameters/enabled", encoding: .utf8)) == "Y\n" else {
+            return false
+        }
+        let profiles = try? FileManager.default.contentsOfDirectory(atPath: "/sys/kernel/security/apparmor/policy/profiles")
+        return profiles?.contains { $0.hasPrefix("libvirt-swarmlab.") } != true
     }
 
     /// Returns true if one of the needed modules is there, or can be loaded.

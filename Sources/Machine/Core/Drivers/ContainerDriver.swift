@@ -171,6 +171,17 @@ struct ContainerDriver: DomainDriver {
                 "libvirt could not start the container of \"\(name)\". Its log has the reason: "
                     + "sudo tail /var/log/libvirt/lxc/\(domainName).log")
         }
+        try await raiseMTUs(of: domain)
+    }
+
+    /// libvirt leaves this computer's end of each card at an MTU of 1500.
+    private func raiseMTUs(of domain: Domain) async throws {
+        for card in configuration.cards ?? [] where card.mtu > 1500 {
+            let path = "/domain/devices/interface[mac/@address='\(card.mac)']/target/@dev"
+            let device = try await blocking { XMLReader(try domain.xml())?.text(at: path) }
+            try await HostShell(host: host).run(
+                #"ip link set dev "$1" mtu "$2""#, [device ?? "", "\(card.mtu)"], doing: "setting the MTU of \"\(name)\"")
+        }
     }
 
     /// Redefines the domain from the configuration. Takes effect at the machine's next start.

@@ -15,14 +15,18 @@ struct EngineConfiguration: Sendable {
     var port = 2376
     /// The `daemon.json` of the machine's ``CustomLayer``.
     var provisioned: String?
+    /// True lists ``mirror`` as an insecure registry, without which `docker build` expects TLS there.
+    var isMirrorInsecure = false
 
     /// The lists for `daemon.json`, which the engine reads again on SIGHUP.
     var lists: DaemonFile.Lists {
         var mirrors = options.registryMirrors + values(of: "registry-mirror")
+        var insecure = options.insecureRegistries + values(of: "insecure-registry")
         if let mirror { mirrors.append(mirror) }
+        if let mirror, isMirrorInsecure { insecure.append(String(mirror.trimmingPrefix("http://"))) }
         let lists: DaemonFile.Lists = [
             "labels": ["provider=\(provider)"] + options.labels + values(of: "label"),
-            "insecure-registries": options.insecureRegistries + values(of: "insecure-registry"), "registry-mirrors": mirrors,
+            "insecure-registries": insecure, "registry-mirrors": mirrors,
         ]
         return lists.filter { !$0.value.isEmpty }
     }
@@ -40,10 +44,11 @@ struct EngineConfiguration: Sendable {
 
     /// The systemd drop-in for an engine behind a TLS proxy; nil if the unit needs no change.
     ///
-    /// The variables contain the host's own options, and those of boot2docker's file `profile` (images/node).
+    /// The variables contain the host's own options, and those of boot2docker's file `profile` (images/node). systemd finds the
+    /// program, which Docker's own packages have in another folder.
     var localDropIn: String? {
         guard !arguments.isEmpty || !environment.isEmpty else { return nil }
-        return dropIn("@DOCKERD@ $DOCKER_OPTS $EXTRA_ARGS ", ["-H", "fd://"] + arguments)
+        return dropIn("dockerd $DOCKER_OPTS $EXTRA_ARGS ", ["-H", "fd://"] + arguments)
     }
 
     /// The systemd drop-in for an engine that serves TLS itself.
@@ -67,7 +72,7 @@ struct EngineConfiguration: Sendable {
 
     /// The drop-in for a machine whose engine has not started yet; nil if the unit needs no change.
     var localDropInFile: GuestFile? {
-        localDropIn.map { GuestFile(GuestSettings.dropInPath, $0.replacing("@DOCKERD@", with: "/usr/sbin/dockerd")) }
+        localDropIn.map { GuestFile(GuestSettings.dropInPath, $0) }
     }
 
     /// True if an engine that runs without options must restart to apply these.

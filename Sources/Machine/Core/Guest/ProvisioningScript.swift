@@ -29,7 +29,7 @@ struct ProvisioningScript: Sendable {
         let ownLine = "\(address ?? "127.0.1.1") \(hostname)".replacing(".", with: "\\.")
         var lines = [
             login.map { Self.call("add_login", [$0.user, Self.base64($0.publicKey)]) },
-            nameServer.map { Self.put(0o644, "/etc/resolv.conf", Self.resolver($0)) },
+            nameServer.map(Self.putResolver),
             Self.call("install_engine", [engine.options.installURL]),
             Self.call("put_certificates", [authority, certificate, key].map(Self.base64)),
             arguments.isEmpty ? nil : Self.call("check_options", [Self.base64(daemon)] + arguments),
@@ -61,6 +61,9 @@ struct ProvisioningScript: Sendable {
 
     /// The content of resolv.conf(5).
     static func resolver(_ nameServer: String) -> String { "nameserver \(nameServer)\noptions timeout:2 attempts:2\n" }
+
+    /// Returns the call that writes resolv.conf(5), with the changes that provisioning has made to it.
+    static func putResolver(_ nameServer: String) -> String { call("put_resolver", [nameServer, base64(resolver(nameServer))]) }
 
     /// The machine's own line in /etc/hosts. `hostname -i` prints the address, and scripts give it to other machines. Without an address, it
     /// is the one that Debian's installer uses.

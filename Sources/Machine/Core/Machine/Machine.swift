@@ -138,7 +138,10 @@ extension Machine {
     /// - Throws: `MachineError.alreadyRunning`; `.timedOut` with the end of the console output.
     public func start(log: @escaping Log) async throws {
         log("Starting \"\(name)\"...")
-        if (try? await state()) == .running { throw MachineError.alreadyRunning(name) }
+        if (try? await state()) == .running {
+            guard try await SharedFolders(self).revive() else { throw MachineError.alreadyRunning(name) }
+            return log("Machine \"\(name)\" is running, and has its shared folders again.")
+        }
         try await explainingBoot { try await driver.start(log: log) }
         log("Machine \"\(name)\" was started.")
         try await waitUntilUsable(log: log)

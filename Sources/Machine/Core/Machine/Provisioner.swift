@@ -133,8 +133,16 @@ struct Provisioner: Sendable {
         return EngineConfiguration(
             provider: machine.configuration.driverName, options: options.engine,
             mirror: gateway.map { ImageRegistry(store: machine.store, address: $0).url(port: configuration.registryPort) },
-            network: configuration.hostOnlyCIDR.flatMap { try? IPv4Subnet($0) }, port: machine.enginePort, provisioned: daemonFile
-        )
+            network: configuration.hostOnlyCIDR.flatMap { try? IPv4Subnet($0) }, port: machine.enginePort,
+            provisioned: daemonFile,
+            isMirrorInsecure: gateway.map(takesInsecureMirror) ?? false)
+    }
+
+    /// Returns false for the guest images of former releases. With the entry in `daemon.json`, their engine no longer starts if the user
+    /// names an insecure registry in its arguments.
+    private func takesInsecureMirror(at gateway: String) -> Bool {
+        formerLists["insecure-registries"]?.contains("\(gateway):\(configuration.registryPort)") == true
+            || (try? ImageCache(store: machine.store).currentGuestImage().digest) == configuration.image
     }
 
     /// Starts the lab network's image registry if necessary.

@@ -27,7 +27,7 @@ public struct SharedFolders: Sendable {
 
                 [Service]
                 Type=forking
-                ExecStart=\(Self.helper) mount \(number) \(path)
+                ExecStart=\(Self.helper) mount \(number) \(path)\(folder.isReadOnly ? " ro" : "")
                 ExecStop=-/usr/bin/umount --lazy \(path)
                 Restart=on-failure
 
@@ -63,6 +63,47 @@ public struct SharedFolders: Sendable {
 
     func stopServer() async { await process.stop() }
 
+    /// Held by each server, including one that the user runs in the foreground.
+    private var serverLock: URL { machine.folder.appending(path: "folders.lock") }
+
+    /// True if the machine has folders, and no process serves them.
+    private var lacksServer: Bool { !folders.isEmpty && process.id == nil && (try? FileLock.tryAcquire(serverLock)) != nil }
+
+    /// The reason why the folders of a running machine hang; nil if they have a server.
+    public var problem: String? {
+        lacksServer
+            ? "the server of its shared folders has ended: \"\(Program.name) start \(machine.name)\" starts it again" : nil
+    }
+
+    /// Starts the server of a running machine if it has ended, and returns true then.
+    @discardableResult
+    public func revive() async throws -> Bool {
+        guard lacksServer else { return false }
+        let lock = try await FileLock.acquire(machine.folder.appending(path: "folders.start"))
+        defer { withExtendedLifetime(lock) {} }
+        guard lacksServer else { return true }
+        try await startServer()
+        await waitUntilConnected()
+        return true
+    }
+
+    /// Waits for sshfs to leave a former server. Its first request may still go there, and fails then.
+    func waitUntilConnected() async {
+        let script = #"for folder; do stat -f "$folder" || stat -f "$folder"; done"#
+        _ = try? await SSHShell(client: machine.ssh).run(
+            ShellWord.quote(all: ["sh", "-c", script, "sh"] + folders.map(\.guest)), timeout: .seconds(30))
+    }
+
+    /// Serves the folders of a machine that is being created, while a function runs.
+    func whileServing(_ body: () async throws -> Void) async throws {
+        try await startServer()
+        do { try await body() } catch {
+            await stopServer()
+            throw error
+        }
+        await stopServer()
+    }
+
     /// Serves the folders as long as the machine is on.
     public func serve() async throws {
         guard !folders.isEmpty else {
@@ -70,6 +111,8 @@ public struct SharedFolders: Sendable {
                 "\"\(machine.name)\" has no shared folder: \"\(Program.name) create --share\" gives a new machine one")
         }
         try await machine.requireRunning()
+        let lock = try await FileLock.acquire(serverLock, isShared: true)
+        defer { withExtendedLifetime(lock) {} }
         // The machine has applied its own mask.
         umask(0)
         signal(SIGPIPE, SIG_IGN)
@@ -85,7 +128,7 @@ public struct SharedFolders: Sendable {
         command.arguments = ["-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=12"] + command.arguments
         // A machine that reboots is off for a moment.
         var checksWhileOff = 0
-        while machine.exists, checksWhileOff < 5 {
+        while FileManager.default.fileExists(atPath: machine.folder.path), checksWhileOff < 5 {
             let isOn = [.running, .paused].contains(try? await machine.state())
             checksWhileOff = isOn ? 0 : checksWhileOff + 1
             if isOn { try await converse(with: command, about: folder) }
@@ -103,7 +146,8 @@ public struct SharedFolders: Sendable {
         defer { if ssh.isRunning { kill(ssh.processIdentifier, SIGKILL) } }
         try await withTaskCancellationHandler {
             try await blocking {
-                SFTPServer(ConfinedFolder(path: folder.host)).serve(requests.fileHandleForReading, responses.fileHandleForWriting)
+                SFTPServer(ConfinedFolder(path: folder.host), isReadOnly: folder.isReadOnly).serve(
+                    requests.fileHandleForReading, responses.fileHandleForWriting)
             }
         } onCancel: { [id = ssh.processIdentifier] in
             kill(id, SIGKILL)

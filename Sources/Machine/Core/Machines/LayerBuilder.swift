@@ -17,8 +17,8 @@ struct LayerBuilder: Sendable {
 
     /// Returns the layer that the request needs; nil if the guest image is enough. Concurrent processes build it only once.
     func ensure() async throws -> CustomLayer? {
-        guard !request.customization.isEmpty else { return nil }
-        let content = try request.customization.digest()
+        guard !request.sharedCustomization.isEmpty else { return nil }
+        let content = try request.sharedCustomization.digest()
         let image = try ImageCache(store: machines.store).guestImage(digest: request.image).digest
         var engine: URL?
         if let source = request.customization.engine {
@@ -54,7 +54,12 @@ struct LayerBuilder: Sendable {
             let configured = machines.machine(configuration, driver: driver, folder: machine.folder)
             try await configured.provision(with: Provisioner(machine: configured, log: { _ in }, removesOnFailure: true))
         }
-        try await customizer.provision(request.customization)
+        do {
+            try await customizer.provision(request.sharedCustomization)
+            try await customizer.checkNothingIsHidden(by: request.folders)
+        } catch MachineError.failed(let reason) {
+            throw MachineError.failed(([reason] + missingParts).joined(separator: "\n"))
+        }
         log("Saving the layer...")
         let settings = try await customizer.seal()
         try await driver.waitUntilOff(driver.requireDomain())
@@ -66,6 +71,16 @@ struct LayerBuilder: Sendable {
             try FileManager.default.removeItem(at: machine.folder.appending(path: name))
         }
         return layer
+    }
+
+    /// Sentences about what the temporary machine lacks, which may be the cause of a failure.
+    private var missingParts: [String] {
+        let folder = request.folders.first.map {
+            "Shared folders are mounted only for scripts that name one: add a line such as \"cd \($0.guest)\"."
+        }
+        let hasDevices = !request.disksMB.isEmpty || !request.cards.isEmpty
+        return [folder, hasDevices ? "Further disks and network cards come after the provisioning: use them in a step." : nil]
+            .compactMap(\.self)
     }
 
     /// - Parameter hasOtherEngine: true leaves out the engine's options, which that of the guest image may not know.

@@ -22,10 +22,12 @@ extension Machines {
             do { try request.check() } catch { throw MachineError.preCreateCheck("\(error)") }
             switch kind {
             case .libvirt:
-                let layer = try await LayerBuilder(machines: self, request: request) { log("(\(request.name)) \($0)") }.ensure()
+                let driverLog: Log = { log("(\(request.name)) \($0)") }
+                let layer = try await LayerBuilder(machines: self, request: request, log: driverLog).ensure()
                 let machine = try await createDomain(request, upon: layer, log: log)
                 try await (machine.driver as? any DomainDriver)?.configureCards()
                 try await SharedFolders(machine).mount()
+                try await Customizer(machine: machine, log: driverLog).complete(request)
             case .generic: try await configureHost(request, configuration(for: request, kind: kind), log: log)
             case .none:
                 try stage(configuration(for: request, kind: kind))
@@ -39,7 +41,11 @@ extension Machines {
             await Task { [self] in await cleanUp(request, log: log) }.value
             throw error
         }
-        if !request.folders.isEmpty { try await SharedFolders(machine(request.name)).startServer() }
+        if !request.folders.isEmpty {
+            let folders = SharedFolders(try machine(request.name))
+            try await folders.startServer()
+            if !request.ownScripts.isEmpty { await folders.waitUntilConnected() }
+        }
         if kind != .none { log("Docker is up and running!") }
     }
 
@@ -384,6 +390,16 @@ extension Machines {
             // Another process is removing an abandoned folder of this name. Try again shortly.
             try await Task.sleep(for: .milliseconds(50))
         }
+    }
+
+    /// Returns the machine that another process is creating; nil if there is none of this name.
+    public func stagedMachine(_ name: String) -> Machine? {
+        let folder = store.stagingFolder(of: name)
+        guard MachineName.isValid(name),
+            let configuration = try? HostConfiguration(contentsOf: folder.appending(path: "config.json")),
+            let driver = try? driver(for: configuration, folder: folder)
+        else { return nil }
+        return machine(configuration, driver: driver, folder: folder)
     }
 
     /// Writes the `config.json` of a new machine.

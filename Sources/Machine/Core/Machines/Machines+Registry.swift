@@ -34,6 +34,8 @@ extension Machines {
         guard let names = try? ImageCache(store: store).standInNames(), !names.isEmpty else { return nil }
         let list = "\(names.joined(separator: ", ")) are Swarmlab's stand-ins, not the public images"
         guard order == .publicFirst else { return "As the lab file asks, \(list)" }
+        // The variable may name an upstream that no registry has stored yet.
+        _ = try? RegistrySettings.current(store: store)
         return await HubCache(store: store).obstacle().map { "\($0): unless they were pulled or loaded before, \(list)" }
     }
 }

@@ -110,7 +110,7 @@ extension Machines {
             host: host, store: store, timeout: request.timeout,
             engine: EngineConfiguration(
                 provider: request.driverName, options: EngineOptions(), mirror: registry.url(port: request.imageOrder.port),
-                provisioned: daemonFile))
+                provisioned: daemonFile, isMirrorInsecure: true))
     }
 
     /// All custom layers, newest first.
@@ -188,6 +188,11 @@ extension Machine {
 }
 
 extension Machines {
+    /// The kernel, processor and microcode that virtual machines see under KVM; nil if they are emulated.
+    public var acceleratingProcessor: String? {
+        resources.acceleration.lastVerdict?.works == true ? AccelerationCheck.kernelAndProcessor : nil
+    }
+
     /// True if virtual machines would be emulated on this computer, and containers can take their place.
     public func shouldBeLight() async -> Bool {
         do {

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# fetch-engine debian SUITE SERIES | file PATH | download URL SHA256: puts the programs of an engine into the new folder `docker`.
+# fetch-engine debian SUITE SERIES URL SHA256 | file PATH | download URL SHA256: puts the programs of an engine into the new folder
+# `docker`, and prints warnings. The URL takes the place of packages that Debian does not give. SHA256 is empty if it is not known.
 set -euo pipefail
 shopt -s nullglob
 fail() { echo "$*" >&2; exit 1; }
@@ -7,7 +8,7 @@ fail() { echo "$*" >&2; exit 1; }
 unpack() { # FILE
     if [[ $(head -c 7 "$1" | tr -d '\0') == '!<arch>' ]]; then
         command -v dpkg-deb >/dev/null || fail "dpkg-deb is not installed: install dpkg, or use Docker's static archive"
-        dpkg-deb --extract "$1" "$(mktemp -d -p files)"
+        dpkg-deb --extract "$1" "$(mktemp -d -p files)" || exit
     else
         tar -xf "$1" --force-local --no-same-owner -C files 2>/dev/null || fail "it is neither a complete tar archive nor a Debian package"
     fi
@@ -18,7 +19,7 @@ unpack() { # FILE
 debian() { # SUITE SERIES
     local keyring=/usr/share/keyrings/debian-archive-keyring.gpg mirror=${MIRROR:-http://deb.debian.org/debian} package packages=(docker.io)
     if ! command -v apt-get >/dev/null || [[ ! -r $keyring ]]; then
-        fail "Debian's packages need apt and debian-archive-keyring: install them, or give the path of Docker's static archive"
+        fail "Debian's packages need apt and debian-archive-keyring"
     fi
     mkdir -p lists/partial none
     echo "deb [signed-by=$keyring] $mirror $1 main" >sources.list
@@ -35,21 +36,37 @@ END
     apt-get -qq --error-on=any update 2>errors || fail "$mirror does not give Debian $1 (MIRROR selects another mirror): $(tail -n 3 errors)"
     # Before version 23, docker.io contains the client.
     [[ $2 == 20.* ]] || packages+=(docker-cli)
-    apt-get -qq download "${packages[@]}"
+    apt-get -qq download "${packages[@]}" >&2 || exit
     package=$(echo docker.io_*.deb)
-    [[ $package == docker.io_"$2".* ]] || fail "Debian $1 now has $package: give the path of Docker's static archive for $2"
+    [[ $package == docker.io_"$2".* ]] || fail "Debian $1 now has $package"
     for package in *.deb; do unpack "$package"; done
+}
+
+download() { # URL SHA256
+    local found status size=-1
+    # Continues as long as each connection brings a part.
+    until curl --fail --silent --show-error --location --connect-timeout 20 --speed-limit 1 --speed-time 60 --max-filesize 1G --retry 2 \
+        --continue-at - --output download "$1" 2>errors; do
+        status=$?
+        [[ $status != 63 && -s download && $(stat -c %s download) -gt $size ]] || fail "$1: $(tail -n 1 errors)"
+        size=$(stat -c %s download)
+    done
+    read -r found _ < <(sha256sum download)
+    [[ -n $2 ]] || echo "Warning: this build of Swarmlab has no digest for $1, so the download is not checked. Its SHA-256 is $found."
+    [[ $found == "${2:-$found}" ]] || fail "the download has the digest $found, not $2"
+    unpack download
 }
 
 mkdir files docker
 case $1 in
-debian) debian "$2" "$3" ;;
-download)
-    curl --fail --silent --show-error --location --connect-timeout 20 --speed-limit 1 --speed-time 60 --max-filesize 1G --output download "$2"
-    read -r found _ < <(sha256sum download)
-    [[ $found == "$3" ]] || fail "the download has the digest $found, not $3"
-    unpack download
+debian)
+    if ! (debian "$2" "$3") 2>reason; then
+        cat reason >&2
+        echo "$(head -n 1 reason), so the engine comes from Docker's static archive."
+        download "$4" "$5"
+    fi
     ;;
+download) download "$2" "$3" ;;
 file) if [[ -d $2 ]]; then for package in "$2"/*.deb; do unpack "$package"; done; else unpack "$2"; fi ;;
 esac
 for name in dockerd docker docker-proxy docker-init containerd containerd-shim-runc-v2 ctr runc; do

@@ -15,9 +15,16 @@ put() { # MODE PATH BASE64
 add_login() { # USER BASE64 of the public key
     home=$(getent passwd "$1" | cut -d: -f6)
     install -d -m 700 -o "$1" -g "$1" "$home/.ssh"
-    put 600 "$home/.ssh/authorized_keys" "$2"
-    chown "$1:$1" "$home/.ssh/authorized_keys"
+    # The user's own keys stay.
+    keys=$home/.ssh/authorized_keys key=$(printf %s "$2" | base64 -d)
+    grep -qsxF -e "$key" "$keys" || put 600 "$keys" "$({ echo "$key"; cat "$keys" 2>/dev/null; } | base64)"
+    chown "$1:$1" "$keys"
     [ -s /etc/ssh/ssh_host_ed25519_key ] || ssh-keygen -q -t ed25519 -N '' -C '' -f /etc/ssh/ssh_host_ed25519_key
+}
+
+put_resolver() { # GATEWAY, BASE64 of resolv.conf for a machine without provisioning
+    [ ! -e /etc/resolv.provisioned ] || set -- "$1" "$(sed "s/@GATEWAY@/$1/" /etc/resolv.provisioned | base64)"
+    put 644 /etc/resolv.conf "$2"
 }
 
 install_engine() { # URL

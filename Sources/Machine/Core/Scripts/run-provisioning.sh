@@ -10,6 +10,11 @@ if [ "$(head -c 2 $script)" = '#!' ]; then chmod 700 $script; set -- $script "$@
 "$@" </dev/null >$log.part 2>&1
 status=$?
 cat $log.part >>$log
-[ $status = 0 ] || tail -n 30 $log.part
+if [ $status != 0 ]; then
+    tail -n 30 $log.part
+    if [ -e /run/systemd/container ] && tail -n 5 $log.part | grep -Eq '^sysctl: |/proc/sys/'; then
+        echo 'A light machine can change only the settings net.* of the kernel: change others on the host, or use a virtual machine.'
+    fi
+fi
 rm $log.part
 exit $status

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# seal-layer USER KEY ADDRESS BASE64: takes a provisioned machine's identity away, writes its daemon.json, and shuts it down.
+# seal-layer USER KEY ADDRESS BASE64 GATEWAY: takes a provisioned machine's identity away, writes its daemon.json, and shuts it down.
 set -eu
 if [ "$(docker info --format '{{.Swarm.LocalNodeState}}')" != inactive ]; then
     echo 'it has formed a swarm, but all machines would be the same node: do that in a step, or give the machines roles' >&2
@@ -15,10 +15,14 @@ rm -rf docker/ca.pem docker/server.pem docker/server-key.pem docker/machine.json
 # sshd reads both files, and each machine writes the first one.
 keys=/home/$1/.ssh/authorized_keys
 sed -i "\\|$2|d" "$keys"
-mv "$keys" "${keys}2"
+cat "$keys" >>"${keys}2"
+chown --reference "$keys" "${keys}2"
+rm "$keys"
 awk -v address="$3" '$1 == address { $0 = "127.0.1.1 node" } 1' hosts >hosts.new
 mv hosts.new hosts
 echo node >hostname
+# Each machine gets this file with its own gateway (provision.sh).
+sed "s/^nameserver $5\$/nameserver @GATEWAY@/" resolv.conf >resolv.provisioned
 echo 'nameserver 127.0.0.1' >resolv.conf
 : >machine-id
 systemd-detect-virt -q --container || fstrim /

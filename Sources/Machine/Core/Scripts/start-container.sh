@@ -11,6 +11,8 @@
 set -eu
 cd /mnt
 exec 2>log
+# See enter-profile.sh.
+{ echo changeprofile libvirt-swarmlab >/proc/self/attr/apparmor/current; } 2>/dev/null || :
 [ ! -e identity ] || rm -rf root work docker containerd swarmd swarmd.own swarmd.work
 if [ -d shared ]; then
     mkdir -p swarmd swarmd.own swarmd.work

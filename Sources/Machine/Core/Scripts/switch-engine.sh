@@ -7,8 +7,10 @@ set -eu
 home=/usr/local/lib/docker-engine
 mkdir -p $home/debian
 cd $home
-programs='/usr/bin/docker /usr/sbin/docker-proxy /usr/bin/docker-init /usr/bin/containerd /usr/bin/containerd-shim-runc-v2 /usr/bin/ctr
-    /usr/sbin/runc'
+# Docker's own packages have some programs in other folders than Debian's.
+programs=$(for name in docker docker-proxy docker-init containerd containerd-shim-runc-v2 ctr runc; do
+    PATH=/usr/sbin:/usr/bin:/usr/libexec/docker command -v $name || :
+done)
 
 prepare() {
     ln -sfT debian current
@@ -64,6 +66,7 @@ start() { # NAME
 }
 
 [ -L /usr/sbin/dockerd ] || prepare
+[ -e debian/dockerd ] || ln -sf /usr/bin/dockerd debian/
 former=$(readlink current)
 for program in $programs; do [ -e "$1/${program##*/}" ] || ln -sf "$program" "$1/"; done
 "$1/dockerd" --version >&2

@@ -36,6 +36,21 @@ import Testing
         _ = try await checkpoints.rewind(to: "well")
     }
 
+    @Test func `rewind warns of another kernel or processor`() async throws {
+        let (fixture, _) = try await fixture()
+        defer { fixture.end() }
+        let notes = Collected()
+        var lab = try fixture.workspace(three)
+        lab.events = { if case .note(let text) = $0, text.contains("has changed since") { notes.add(text) } }
+        fixture.fleet.state.withLock { $0.processor = "kernel 6.1" }
+        try await LabCheckpoints(lab).create("well")
+        _ = try await LabCheckpoints(lab).rewind(to: "well")
+        #expect(notes.names.isEmpty)
+        fixture.fleet.state.withLock { $0.processor = "kernel 6.12" }
+        _ = try await LabCheckpoints(lab).rewind(to: "well")
+        #expect(notes.names.first?.contains("was saved with kernel 6.1,") == true)
+    }
+
     @Test func `rewind does not wait for an engine that did not answer before`() async throws {
         let (fixture, checkpoints) = try await fixture()
         defer { fixture.end() }

@@ -64,7 +64,7 @@ def describe(config: pytest.Config) -> dict[str, Any]:
             from .commands import CommandFailed, run
 
             with suppress(CommandFailed, OSError):
-                config.stash[description] = json.loads(run("lab", "validate", "--format", "json", str(config.invocation_params.dir / file)))
+                config.stash[description] = json.loads(run("lab", "validate", "--file-only", "--format", "json", str(config.invocation_params.dir / file)))
     return config.stash[description]
 
 
@@ -108,7 +108,7 @@ def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     # Tests may change the current folder.
     path = (request.config.invocation_params.dir / file).resolve()
     try:
-        run("lab", "validate", str(path))
+        run("lab", "validate", "--file-only", str(path))
     except CommandFailed as error:
         raise pytest.fail.Exception(str(error), pytrace=False) from None
     worker = getattr(request.config, "workerinput", {}).get("workerid", "main")

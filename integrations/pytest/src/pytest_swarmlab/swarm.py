@@ -60,7 +60,7 @@ class Swarm:
 
     def create(self, with_checkpoint: bool = False, *, start: Sequence[str] = ("up",)) -> None:
         """Brings the lab up with the verb and the options in `start`."""
-        self.strict = json.loads(run("lab", "validate", "--format", "json", str(self.file)))["strict"]
+        self.strict = json.loads(run("lab", "validate", "--file-only", "--format", "json", str(self.file)))["strict"]
         self.lab(*start)
         self._refresh()
         if with_checkpoint:

@@ -1,0 +1,29 @@
+import Foundation
+import LabFile
+
+/// Finds what ``LabUp`` would refuse in a valid lab file, without creating anything.
+public struct LabValidation: Sendable {
+    private let found: LabLocator.Found
+
+    public init(_ found: LabLocator.Found) { self.found = found }
+
+    /// Returns each reason once.
+    public func problems() async -> [Diagnostic] {
+        let (topology, folder) = (found.topology, found.file.deletingLastPathComponent())
+        var (problems, reasons): ([Diagnostic], Set<String>) = ([], [])
+        for machine in topology.machines where machine.creation == .up {
+            let request = topology.request(for: machine, in: folder)
+            do {
+                try request.check()
+                _ = try request.customization.digest()
+            } catch {
+                guard reasons.insert("\(error)").inserted else { continue }
+                problems.append(Diagnostic(.error, line: machine.line, column: 1, "machine \"\(machine.name)\": \(error)"))
+            }
+        }
+        do { _ = try await LocalImage.find(topology.images, in: folder) } catch {
+            problems.append(Diagnostic(.error, line: 1, column: 1, "\(error)"))
+        }
+        return problems.sorted()
+    }
+}

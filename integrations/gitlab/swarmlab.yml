@@ -28,19 +28,25 @@
         rm -r "$packages"
       fi
       id -Gn "$(id -un)" | grep -qw libvirt || sudo usermod --append --groups libvirt "$(id -un)"
+      # The job's own login may be older than the membership in the group. Not every system has sg, and sudo-rs keeps only named variables.
+      as_member() {
+        sudo --preserve-env="$(compgen -e | grep -vxE 'PATH|SUDO_.*' | paste -sd,)" --user "$(id -un)" env PATH="$PATH" "$@"
+      }
       if [ -n "${MACHINE_LIGHT:-}" ]; then
         echo "Swarmlab follows MACHINE_LIGHT=$MACHINE_LIGHT"
       else
-        kind=$(sudo --preserve-env --user "$(id -un)" lab advise)
+        kind=$(as_member lab advise)
         echo "Swarmlab uses $kind machines on this runner; MACHINE_LIGHT=0 chooses virtual ones, and 1 light ones"
         if [ "$kind" = light ]; then export MACHINE_LIGHT=1; else export MACHINE_LIGHT=0; fi
       fi
   script:
-    # The job's own login may be older than the membership in the group, and not every system has sg.
-    - sudo --preserve-env --user "$(id -un)" env PATH="$PATH" lab run "$LAB" --artifacts swarmlab --junit swarmlab/results.xml $LAB_OPTIONS
+    - as_member lab run "$LAB" --artifacts swarmlab --junit swarmlab/results.xml $LAB_OPTIONS
   after_script:
     # No later job has this instance, so none would remove its machines.
-    - if [ "$CI_JOB_STATUS" = canceled ]; then sudo --preserve-env --user "$(id -un)" lab down "$LAB"; fi
+    - |
+      if [ "$CI_JOB_STATUS" = canceled ]; then
+        sudo --preserve-env="$(compgen -e | grep -vxE 'PATH|SUDO_.*' | paste -sd,)" --user "$(id -un)" lab down "$LAB"
+      fi
   artifacts:
     when: always
     paths: [swarmlab]
@@ -54,7 +60,7 @@
     STACK: compose.yaml
   script:
     - mkdir -p swarmlab
-    - sudo --preserve-env --user "$(id -un)" env PATH="$PATH" lab try $STACK --survive --output swarmlab --junit swarmlab/results.xml --summary swarmlab/survive.md $LAB_OPTIONS
+    - as_member lab try $STACK --survive --output swarmlab --junit swarmlab/results.xml --summary swarmlab/survive.md $LAB_OPTIONS
   # lab try removes its machines when it is interrupted.
   after_script: []
   artifacts:

@@ -172,6 +172,10 @@ def test_a_full_cache_keeps_its_images_and_can_be_emptied(hub: DockerHub) -> Non
         on("n1", "docker pull acme/lesson:1")
         write_lab("acme/large:1")
         assert "do not fit into the cache" in sh("lab pull lab.yaml", status=1)
+        # The former image of a tag would be a silent downgrade.
+        hub.publish("acme/lesson:1", "newer")
+        sh("machine registry limit 1M")
+        assert "do not fit" in sh(f"curl -sS {REGISTRY}/acme/lesson/manifests/1")
         rows = [line.split() for line in sh("machine registry ls 2>/dev/null").splitlines()[1:]]
         assert [(row[0], row[2]) for row in rows] == [("acme/large:1", "no"), ("acme/lesson:1", "yes")]
         assert "acme/typo:latest is not in the cache" in sh("machine registry rm acme/lesson:1 acme/typo", status=1)

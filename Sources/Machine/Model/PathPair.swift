@@ -51,7 +51,9 @@ public struct PathPair: Sendable, Equatable, Codable, CustomStringConvertible {
         let path = URL(filePath: Self.absolute(host, in: folder))
         copy.host = path.resolvingSymlinksInPath().path
         if guest.isEmpty { copy.guest = path.path }
-        if endsWithSlash, FileManager.default.fileExists(atPath: copy.host), !copy.isFolder { copy.guest += "/\(path.lastPathComponent)" }
+        if endsWithSlash, FileManager.default.fileExists(atPath: copy.host), !copy.isFolder {
+            copy.guest += "/\(path.lastPathComponent)"
+        }
         copy.endsWithSlash = false
         return copy
     }

@@ -56,7 +56,13 @@ package struct HubCache: Sendable {
                 let (before, room) = (file.fileSize, try CacheContents(store: store).makeRoom())
                 do {
                     return try await client.download(kind, digest, of: repository, to: file, room: room)
-                } catch HubClient.Failure.unreachable where file.fileSize > before && connection < Self.maxConnections {}
+                } catch HubClient.Failure.unreachable where file.fileSize > before && connection < Self.maxConnections {
+                    continue
+                } catch HubClient.Failure.refused(let reason) {
+                    // The disk may be full.
+                    if file.fileSize > before { try? FileManager.default.removeItem(at: file) }
+                    throw HubClient.Failure.refused(reason)
+                }
             }
         }
         defer { try? FileManager.default.removeItem(at: file) }

@@ -49,7 +49,7 @@ struct ImageSources: Sendable {
     func digest(of repository: String, tag: String, order: ImageOrder) async throws -> ContentDigest {
         if let local = localDigest(of: repository, tag: tag, order: order) { return local }
         do { return try await hub.digest(of: repository, tag: tag) } catch let failure as HubClient.Failure {
-            if let known = hub.storage.completeDigest(of: repository, tag: tag) { return known }
+            if failure != CacheContents.full, let known = hub.storage.completeDigest(of: repository, tag: tag) { return known }
             // The public image exists then. The engine asks Docker Hub itself, and shows the user its reason.
             if case .refused = failure { throw failure }
             guard let standIn = served.digest(of: repository, tag: tag) else { throw failure }

@@ -99,8 +99,9 @@ struct RegistryStorage: Sendable {
     /// The present files of an image, for all platforms.
     func parts(of digest: ContentDigest) -> Set<ContentDigest> {
         guard let manifest = ImageManifest(file: file(of: digest)) else { return [] }
-        let layers = Set(manifest.blobs.compactMap(\.contentDigest).filter(contains))
-        return (manifest.manifests ?? []).compactMap(\.contentDigest).reduce(layers.union([digest])) { $0.union(parts(of: $1)) }
+        let images = Set((manifest.manifests ?? []).compactMap(\.contentDigest)).union([digest])
+        let layers = images.compactMap { ImageManifest(file: file(of: $0)) }.flatMap(\.blobs).compactMap(\.contentDigest)
+        return images.union(layers).filter(contains)
     }
 
     /// All manifests and layers.

@@ -1,5 +1,6 @@
 import ArgumentParser
 import LabCore
+import LabFile
 import MachineModel
 
 /// A service in the JSON of `lab wait` and `lab deploy`.
@@ -18,7 +19,7 @@ struct ServiceReport: Report {
 extension StackStatus {
     /// - Throws: exit status 1 without any service.
     func reports() throws -> [ServiceReport] {
-        guard !services.isEmpty else { throw ExitCode(1) }
+        guard !services.isEmpty else { throw LabError("the stack has no services") }
         return services.map {
             ServiceReport(
                 service: $0.name, ready: $0.isComplete, running: $0.running, wanted: $0.wanted, ports: $0.ports,

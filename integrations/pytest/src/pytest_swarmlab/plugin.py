@@ -64,7 +64,9 @@ def describe(config: pytest.Config) -> dict[str, Any]:
             from .commands import CommandFailed, run
 
             with suppress(CommandFailed, OSError):
-                config.stash[description] = json.loads(run("lab", "validate", "--file-only", "--format", "json", str(config.invocation_params.dir / file)))
+                config.stash[description] = json.loads(
+                    run("lab", "validate", "--file-only", "--format", "json", str(config.invocation_params.dir / file))
+                )
     return config.stash[description]
 
 

@@ -91,6 +91,9 @@ labs: sudo images
 package: setup-package images ## build deb, rpm and tar packages in .build-packages
 	scripts/package
 
+image: package ## build the container image in .build-packages
+	scripts/build/container-image .build-packages
+
 PREFIX ?= /usr/local
 
 install: ## install the built programs and labs: PREFIX=/usr/local
@@ -153,6 +156,9 @@ test-optimized: test-build archives
 
 test-packages: test-build
 	scripts/package $(PACKAGES)
+
+test-container-image: test-packages
+	scripts/build/container-image $(PACKAGES)
 
 test-optimized-packages: test-optimized
 	PACKAGED_SWARMD=$(OPTIMIZED)/swarmd scripts/package $(OPTIMIZED)/packages

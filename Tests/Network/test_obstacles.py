@@ -55,3 +55,12 @@ def test_a_firewall_is_named_with_a_fix_that_works(port: int, target: str, tmp_p
 def test_doctor_says_what_it_has_not_tried() -> None:
     findings = sh("MACHINE_LIGHT=0 machine doctor")
     assert "ok   containers: are not tried" in findings and "ok   firewall: is not tried" in findings
+
+
+def test_a_small_tmp_does_not_stop_the_build_of_the_guest_image() -> None:
+    """The build gets as far as its mirror, at whose port nothing listens."""
+    # The checkout itself may be in /tmp.
+    copy = f"cp -r {Path(__file__).parents[2]}/images/node $SWARMLAB_BED_FILES; cd $SWARMLAB_BED_FILES"
+    build = "mount -t tmpfs -o size=50m tmpfs /tmp; MIRROR=http://127.0.0.1:1 timeout 20 node/build image"
+    assert "/tmp has 50 MB left" in sh(f"{copy}; TMPDIR=/tmp unshare --mount sh -c '{build}'", fails=True)
+    assert "==> Installing Debian" in sh(f"{copy}; unset TMPDIR; unshare --mount sh -c '{build}'", fails=True)

@@ -129,6 +129,13 @@ def test_what_cannot_work_fails_with_the_way_out(script: str, message: str) -> N
     assert sh("machine ls -q") == ""
 
 
+@pytest.mark.usefixtures("server")
+def test_a_shared_folder_may_hide_the_files_of_a_package() -> None:
+    sh("mkdir site; echo mine >site/index.html")
+    sh("machine create --provision-file sources.list:/etc/apt/sources.list --provision-package apache2 --share site:/var/www/html n1")
+    assert on("n1", "cat /var/www/html/index.html") == "mine"
+
+
 def test_folders_can_be_read_only_and_repositories_can_be_cloned() -> None:
     sh("mkdir site src; echo mine >site/page; git init -q src/origin")
     sh("git -C src/origin -c user.name=a -c user.email=a@example.org commit -q --allow-empty -m first")

@@ -68,10 +68,13 @@ struct Customizer: Sendable {
         try await SharedFolders(machine).whileServing { try await run(request.ownScripts) }
     }
 
-    /// - Throws: `MachineError.failed` if provisioning has written to a place that a shared folder will hide.
+    /// - Throws: `MachineError.failed` if a script has written to a place that a shared folder will hide.
     func checkNothingIsHidden(by folders: [PathPair]) async throws {
         guard !folders.isEmpty else { return }
-        let script = #"for folder; do find "$folder" ! -type d -newer /etc/machine-id -print -quit; done 2>/dev/null; :"#
+        let script = """
+            since=/run/swarmlab/installed; [ -e $since ] || since=/etc/machine-id
+            for folder; do find "$folder" ! -type d -newer $since -print -quit; done 2>/dev/null; :
+            """
         let found = try await shell.check(
             ShellWord.quote(all: ["sh", "-c", script, "sh"] + folders.map(\.guest)), doing: "provisioning")
         guard let file = found.split(separator: "\n").first else { return }

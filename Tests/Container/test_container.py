@@ -91,6 +91,14 @@ def test_a_stack_is_tried_and_its_files_belong_to_the_user(tmp_path: Path) -> No
     assert (tmp_path / "report").stat().st_uid == 1234
 
 
+def test_a_stack_survives_a_trial_and_the_report_is_on_the_host(tmp_path: Path) -> None:
+    service = "{image: traefik/whoami, ports: ['8080:80'], deploy: {replicas: 2}}"
+    (tmp_path / "compose.yaml").write_text(f"name: shop\nservices: {{web: {service}}}\n")
+    options = "--survive --only kill --no-advice --output report"
+    print(sh(f"{LIGHT} --volume {tmp_path}:/work swarmlab lab try compose.yaml {options}", timeout=1200))
+    assert "kill" in next((tmp_path / "report").glob("*.html")).read_text()
+
+
 def test_the_commands_of_the_dev_container_serve_the_course_behind_a_proxy() -> None:
     settings = json.loads((Path(__file__).parents[2] / ".devcontainer/course/devcontainer.json").read_text())
     sh(f"{LIGHT} --detach --name dev --publish 127.0.0.1:7000:7000 --entrypoint tini swarmlab sleep infinity")

@@ -30,12 +30,11 @@ def github() -> str:
     return "\nset -a; . ./variables; set +a\n".join([start, *(step["run"] for step in steps if "run" in step)])
 
 
-def gitlab() -> str:
+def gitlab(before_script: list[str] | None = None) -> str:
     job = yaml.safe_load((INTEGRATIONS / "gitlab/swarmlab.yml").read_text())[".swarmlab"]
     variables = job["variables"] | {"LAB_OPTIONS": "-- docker node ls"}
-    return "\n".join(
-        ["CI_JOB_ID=7", *(f'export {name}="{value}"' for name, value in variables.items()), *job["before_script"], *job["script"]]
-    )
+    exports = [f'export {name}="{value}"' for name, value in variables.items()]
+    return "\n".join(["CI_JOB_ID=7", *exports, *(before_script or job["before_script"]), *job["script"]])
 
 
 @pytest.mark.parametrize("job", ["github", "gitlab"])
@@ -53,6 +52,13 @@ def test_a_job_chooses_its_machines_and_runs_a_command(job: str, tmp_path: Path,
         assert line in output
         assert f"MACHINE_LIGHT is {is_light}" in output
         assert "Leader" in output
+
+
+def test_a_gitlab_job_may_replace_the_preparation(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("lab.yaml").write_text("{name: job, managers: 1}")
+    Path("job.sh").write_text(STAND_INS + gitlab(before_script=["export MACHINE_LIGHT=1"]))
+    assert "Leader" in sh("bash -e -o pipefail job.sh")
 
 
 def test_the_advice_follows_the_test_of_kvm() -> None:

@@ -28,10 +28,13 @@
         rm -r "$packages"
       fi
       id -Gn "$(id -un)" | grep -qw libvirt || sudo usermod --append --groups libvirt "$(id -un)"
-      # The job's own login may be older than the membership in the group. Not every system has sg, and sudo-rs keeps only named variables.
+    # The job's own login may be older than the membership in the group. Not every system has sg, and sudo-rs keeps only named variables.
+    # Each list of commands defines the function, because a job may replace any of them.
+    - &as_member |
       as_member() {
         sudo --preserve-env="$(compgen -e | grep -vxE 'PATH|SUDO_.*' | paste -sd,)" --user "$(id -un)" env PATH="$PATH" "$@"
       }
+    - |
       if [ -n "${MACHINE_LIGHT:-}" ]; then
         echo "Swarmlab follows MACHINE_LIGHT=$MACHINE_LIGHT"
       else
@@ -40,13 +43,12 @@
         if [ "$kind" = light ]; then export MACHINE_LIGHT=1; else export MACHINE_LIGHT=0; fi
       fi
   script:
+    - *as_member
     - as_member lab run "$LAB" --artifacts swarmlab --junit swarmlab/results.xml $LAB_OPTIONS
   after_script:
     # No later job has this instance, so none would remove its machines.
-    - |
-      if [ "$CI_JOB_STATUS" = canceled ]; then
-        sudo --preserve-env="$(compgen -e | grep -vxE 'PATH|SUDO_.*' | paste -sd,)" --user "$(id -un)" lab down "$LAB"
-      fi
+    - *as_member
+    - if [ "$CI_JOB_STATUS" = canceled ]; then as_member lab down "$LAB"; fi
   artifacts:
     when: always
     paths: [swarmlab]
@@ -59,6 +61,7 @@
   variables:
     STACK: compose.yaml
   script:
+    - *as_member
     - mkdir -p swarmlab
     - as_member lab try $STACK --survive --output swarmlab --junit swarmlab/results.xml --summary swarmlab/survive.md $LAB_OPTIONS
   # lab try removes its machines when it is interrupted.

@@ -104,7 +104,7 @@ public struct CreateRequest: Sendable {
         {
             throw .failed("\(missing) does not exist")
         }
-        if let problem = customization.problem(besides: folders) { throw .failed(problem) }
+        if let problem = customization.problem { throw .failed(problem) }
         guard isPlain || (try? DriverKind(name: driverName)) == .libvirt else {
             throw .failed(
                 "the driver \(driverName) uses an existing host as it is: versions, provisioning, disks, networks and folders need libvirt"

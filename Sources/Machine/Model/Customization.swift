@@ -43,14 +43,10 @@ public struct Customization: Sendable, Equatable {
         }
     }
 
-    /// Returns the reason why a part of the provisioning would fail or be lost; nil if there is none.
-    func problem(besides folders: [PathPair]) -> String? {
-        for file in files {
-            if file.isReadOnly { return "\(file.host) is copied, and only shared folders can be read-only: leave \":ro\" out" }
-            if let folder = folders.first(where: { file.isInside($0.guest) }) {
-                return
-                    "the shared folder at \(folder.guest) would hide the copy of \(file.host): put the file into \(folder.host)"
-            }
+    /// The reason why a part of the provisioning would fail; nil if there is none.
+    var problem: String? {
+        if let file = files.first(where: \.isReadOnly) {
+            return "\(file.host) is copied, and only shared folders can be read-only: leave \":ro\" out"
         }
         // An earlier script may have written the file.
         if let path = scripts.first.flatMap(Self.path), !isCopied(path) {

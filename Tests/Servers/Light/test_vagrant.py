@@ -117,7 +117,6 @@ machines: {m1: , m2: }
 @pytest.mark.parametrize(
     ("script", "message"),
     [
-        ("place=/vag; mkdir ${place}rant; touch ${place}rant/key", "written /vagrant/key, which a shared folder would hide"),
         ("place=/vag; cat ${place}rant/script.sh", 'add a line such as "cd /vagrant"'),
         ("cat /vagrant/missing", "No such file"),
         ("sysctl -w vm.max_map_count=262144", "change others on the host"),
@@ -127,6 +126,19 @@ def test_what_cannot_work_fails_with_the_way_out(script: str, message: str) -> N
     Path("script.sh").write_text(script)
     assert message in sh("machine create --share .:/vagrant --provision-script script.sh n1", fails=True)
     assert sh("machine ls -q") == ""
+
+
+@pytest.mark.parametrize(
+    ("provision", "message"),
+    [
+        ("run: 'place=/vag; mkdir ${place}rant; touch ${place}rant/key'", "written /vagrant/key, which a shared folder hides"),
+        ("files: 'lab.yaml:/vagrant/key'", "hides the copy of"),
+    ],
+)
+def test_what_a_shared_folder_hides_is_named(provision: str, message: str) -> None:
+    Path("lab.yaml").write_text(f"name: hidden\nmachines:\n  m1: {{role: none, folders: '.:/vagrant', provision: {{{provision}}}}}\n")
+    assert message in sh("lab up lab.yaml")
+    assert "key" not in on("m1", "ls /vagrant")
 
 
 @pytest.mark.usefixtures("server")
@@ -170,7 +182,6 @@ def test_a_server_that_has_ended_is_noticed_and_started_again(repair: str) -> No
         ("engine: {version: 25.x}", "but not 25.x"),
         ("provision: {files: 'missing:/etc/x'}", "missing does not exist"),
         ("provision: {files: 'lab.yaml:/etc/x:ro'}", "only shared folders can be read-only"),
-        ("folders: '.:/data', provision: {files: 'lab.yaml:/data/x'}", "would hide the copy"),
         ("provision: {run: ./missing.sh}", "./missing.sh is no text file"),
         ("provision: {run: 'echo ${machine.m1.ip}'}", "use it in a step"),
     ],

@@ -202,7 +202,10 @@ public struct LabUp: Sendable {
                     events(.machine(machine.name, "creating"))
                     var request = lab.request(for: machine)
                     request.network = request.network ?? network
-                    try await fleet.create(request) { events(.machine(machine.name, $0)) }
+                    try await fleet.create(request) { line in
+                        // On a terminal, the next line of progress would replace a warning.
+                        events(line.contains(") Warning: ") ? .note(line) : .machine(machine.name, line))
+                    }
                     ready.add(machine.name)
                     events(.machineDone(machine.name, "created"))
                 } catch {

@@ -58,6 +58,10 @@ struct Customizer: Sendable {
 
     /// Gives a machine that has started from a layer what the layer cannot hold. Its shared folders must be mounted.
     func complete(_ request: CreateRequest) async throws {
+        for pair in request.customization.files {
+            guard let folder = request.folders.first(where: { pair.isInside($0.guest) }) else { continue }
+            log("Warning: the shared folder at \(folder.guest) hides the copy of \(pair.host). Put that file into \(folder.host).")
+        }
         // A start empties these folders.
         for pair in request.customization.files where pair.isInside("/tmp") || pair.isInside("/run") { try await copy(pair) }
         if !request.sharedCustomization.isEmpty, let gateway = try await machine.driver.gateway() {
@@ -68,8 +72,8 @@ struct Customizer: Sendable {
         try await SharedFolders(machine).whileServing { try await run(request.ownScripts) }
     }
 
-    /// - Throws: `MachineError.failed` if a script has written to a place that a shared folder will hide.
-    func checkNothingIsHidden(by folders: [PathPair]) async throws {
+    /// Warns if a script has written to a place that a shared folder will hide. That may be intended, as with a web server's default page.
+    func warnOfFilesHidden(by folders: [PathPair]) async throws {
         guard !folders.isEmpty else { return }
         let script = """
             since=/run/swarmlab/installed; [ -e $since ] || since=/etc/machine-id
@@ -78,8 +82,7 @@ struct Customizer: Sendable {
         let found = try await shell.check(
             ShellWord.quote(all: ["sh", "-c", script, "sh"] + folders.map(\.guest)), doing: "provisioning")
         guard let file = found.split(separator: "\n").first else { return }
-        throw MachineError.failed(
-            "provisioning has written \(String(file.prefix(200)).printable), which a shared folder would hide")
+        log("Warning: provisioning has written \(String(file.prefix(200)).printable), which a shared folder hides.")
     }
 
     private static func configuresEngine(_ pair: PathPair) -> Bool {

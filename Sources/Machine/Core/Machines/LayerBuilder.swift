@@ -56,7 +56,7 @@ struct LayerBuilder: Sendable {
         }
         do {
             try await customizer.provision(request.sharedCustomization)
-            try await customizer.checkNothingIsHidden(by: request.folders)
+            try await customizer.warnOfFilesHidden(by: request.folders)
         } catch MachineError.failed(let reason) {
             throw MachineError.failed(([reason] + missingParts).joined(separator: "\n"))
         }

@@ -119,8 +119,10 @@ TESTED = $(abspath $(SCRATCH))/for-machines
 PACKAGES = $(abspath $(SCRATCH))/packages
 OPTIMIZED = $(abspath $(SCRATCH))/optimized
 SOFTWARE = $(abspath $(SWARMLAB_BUILD_CACHE))/software
+SYSTEMS = $(abspath $(SWARMLAB_BUILD_CACHE))/systems
 WITH_TESTED = env SWARMLAB_SWARMD=$(TESTED)/swarmd SWARM=$(TESTED)/swarm PACKAGES=$(PACKAGES) OPTIMIZED=$(OPTIMIZED) \
-	CLIENTS=$(abspath .build/client-tools/bin) RUNNERS=$(abspath .build/runner-tools/bin) SOFTWARE=$(SOFTWARE)
+	CLIENTS=$(abspath .build/client-tools/bin) RUNNERS=$(abspath .build/runner-tools/bin) SOFTWARE=$(SOFTWARE) \
+	SYSTEMS=$(SYSTEMS) ANSIBLE=$(abspath .build/system-tools/bin)
 # The filter as it was typed, for a shell.
 TYPED_FILTER = '$(subst ','\'',$(value FILTER))'
 RUN_TESTS = $(WITH_TESTED) SWARMLAB_PROGRAMS=$(BUILT) scripts/test/run --tier='$(TIER)' --filter=$(TYPED_FILTER) --slice='$(SLICE)' \
@@ -171,6 +173,10 @@ test-runner-tools: test-build
 
 test-software-images: test-build
 	$(AS_ROOT) Tests/Software/images/build $(SOFTWARE)
+
+test-system-images: test-build
+	@scripts/build/conda-tools system-tools ansible-core=2.19
+	$(AS_ROOT) Tests/Systems/images/build $(SYSTEMS)
 
 # Before the first release, the last published state whose swarms have an older version.
 PREVIOUS ?= $(or $(shell git describe --tags --abbrev=0 HEAD^ 2>/dev/null),19af1a04)

@@ -12,7 +12,7 @@ Requires: qemu-system-aarch64-core
 %else
 Requires: qemu-system-x86-core
 %endif
-Requires: qemu-img, dnsmasq, e2fsprogs, openssh-clients, curl, tmux
+Requires: qemu-img, dnsmasq, e2fsprogs, xorriso, openssh-clients, curl, tmux
 Recommends: swarmlab-images, libvirt-client, libvirt-daemon-lxc, skopeo, zstd
 
 %description

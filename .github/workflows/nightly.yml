@@ -28,6 +28,16 @@ jobs:
               for lab in tutorial-3-nodes tutorial-4-nodes swarm-mode networking; do
                 scripts/in-testbed bin/lab run --light --engine-version "$PWD/docker-29.7.2.tgz" "labs/$lab.yaml"
               done
+          - name: Publishers' cloud images
+            command: |
+              make setup-tests test-build
+              apt-get install --yes --quiet ansible-core
+              # These machines need the internet, which a test environment lacks. The job's container has a network of its own.
+              printf '%s\n' 'user = "root"' 'security_driver = "none"' 'namespaces = []' 'cgroup_controllers = []' >/etc/libvirt/qemu.conf
+              virtlogd --daemon && libvirtd --daemon
+              cd integrations/examples/ansible
+              PATH=$GITHUB_WORKSPACE/bin:$PATH lab run role.yaml \
+                --system debian-12,debian-13,ubuntu-22.04,ubuntu-24.04,rocky-9 -- ansible-playbook site.yml
           - name: Optimized build
             configuration: release
             command: |

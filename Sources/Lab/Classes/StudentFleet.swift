@@ -79,5 +79,9 @@ struct StudentFleet: Fleet {
     var dockerConfiguration: URL? { fleet.dockerConfiguration }
     func sshConfiguration(of name: String) async throws -> String { try await fleet.sshConfiguration(of: name) }
     func shell(on name: String, asRoot: Bool) async throws -> Int32 { try await fleet.shell(on: name, asRoot: asRoot) }
+    func fetch(_ system: SystemSource, log: @escaping @Sendable (String) -> Void) async throws {
+        try await fleet.fetch(system, log: log)
+    }
+    func consoleTail(of name: String) async -> String? { await fleet.consoleTail(of: name) }
     func swarm(of name: String) async throws -> any SwarmClient { try await fleet.swarm(of: name) }
 }

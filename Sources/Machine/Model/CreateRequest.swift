@@ -17,6 +17,11 @@ public struct CreateRequest: Sendable {
     /// Folders of this computer that the machine can read and write.
     public var folders: [PathPair] = []
     public var customization = Customization()
+    /// A cloud image in place of the guest image.
+    public var system: SystemSource?
+    public var userData: UserData?
+    /// False leaves a ``system`` without Docker.
+    public var hasEngine = true
     /// An existing libvirt network; nil selects the lab network, which is created on first use.
     public var network: String?
     /// The lab network's subnet, including the host's address.
@@ -63,11 +68,16 @@ public struct CreateRequest: Sendable {
 
     public static let maxDisks = 8
 
-    /// True without further software, disks, networks and folders.
-    public var isPlain: Bool { disksMB.isEmpty && cards.isEmpty && folders.isEmpty && customization == Customization() }
+    /// True without another system, and without further software, disks, networks and folders.
+    public var isPlain: Bool {
+        system == nil && disksMB.isEmpty && cards.isEmpty && folders.isEmpty && customization == Customization()
+    }
+
+    public static let defaultInstallURL = "https://get.docker.com"
 
     /// The reason why a container cannot be this machine; nil if it can.
     public var conflictWithContainers: String? {
+        if system != nil { return "another system needs a virtual machine, because it boots its own kernel" }
         if !disksMB.isEmpty { return "further disks need a virtual machine, because a light one has this computer's devices" }
         return customization.isFileServer ? "a file server needs a virtual machine, because NFS is a part of the kernel" : nil
     }
@@ -78,6 +88,7 @@ public struct CreateRequest: Sendable {
         customization.files = customization.files.map { $0.resolved(in: folder) }
         customization.engine = customization.engine?.resolved(in: folder)
         customization.readScripts(in: folder)
+        (system, userData) = (system?.resolved(in: folder), userData?.resolved(in: folder))
     }
 
     /// The part of ``customization`` that machines share in a layer.
@@ -107,8 +118,28 @@ public struct CreateRequest: Sendable {
         if let problem = customization.problem { throw .failed(problem) }
         guard isPlain || (try? DriverKind(name: driverName)) == .libvirt else {
             throw .failed(
-                "the driver \(driverName) uses an existing host as it is: versions, provisioning, disks, networks and folders need libvirt"
+                "the driver \(driverName) uses an existing host as it is: systems, versions, provisioning, disks, networks and folders need libvirt"
             )
         }
+        if let conflict = conflictWithSystem { throw .failed(conflict) }
+        try system?.checkExists()
+        _ = try userData?.content()
+    }
+
+    /// The reason why a setting does not suit the machine's system; nil if all do.
+    private var conflictWithSystem: String? {
+        guard let system else {
+            if userData != nil { return "user data are for cloud-init, which only a cloud image has: choose a system, too" }
+            return hasEngine ? nil : "the guest image always has Docker: choose a system for a machine without it"
+        }
+        let conflicts = [
+            (Architecture.host != .x86, "needs an x86-64 host, because it boots with a BIOS"),
+            (orchestrator == .swarmd, "cannot run swarmd, which needs Swarmlab's guest image: use the orchestrator engine"),
+            (image != nil, "takes the place of the guest image: choose only one of them"),
+            (customization.engine != nil, "gets the version of Docker that its install script chooses: leave the version out"),
+            (customization.isFileServer, "cannot be the file server, which needs Swarmlab's guest image: use another machine"),
+            (!hasEngine && (swarm.isSwarm || swarm.isMaster), "needs Docker for classic Swarm: leave --no-engine out"),
+        ]
+        return conflicts.first(where: \.0).map { "the system \(system) \($0.1)" }
     }
 }

@@ -7,7 +7,7 @@ public struct Customization: Sendable, Equatable {
     /// Nil for the engine of the guest image.
     public var engine: EngineSource?
     public var files: [PathPair] = []
-    /// Names of Debian's packages.
+    /// Names of packages, for apt or dnf.
     public var packages: [String] = []
     /// Shell scripts, which run as root.
     public var scripts: [String] = []
@@ -26,8 +26,8 @@ public struct Customization: Sendable, Equatable {
 
     /// Splits a list of packages at commas and spaces.
     public static func packages(in text: String) throws(MachineError) -> [String] {
-        let names = text.split { $0 == "," || $0.isWhitespace }.map { $0.contains("=") ? String($0) : $0.lowercased() }
-        if let wrong = names.first(where: { $0.wholeMatch(of: #/[a-z0-9][A-Za-z0-9+.:~=/-]+/#) == nil }) {
+        let names = text.split { $0 == "," || $0.isWhitespace }.map(String.init)
+        if let wrong = names.first(where: { $0.wholeMatch(of: #/[A-Za-z0-9][A-Za-z0-9_+.:~=/-]+/#) == nil }) {
             throw .failed("\"\(wrong.printable)\" is not the name of a Debian package")
         }
         return names

@@ -36,11 +36,11 @@ public struct EngineSource: Sendable, Equatable, CustomStringConvertible {
             }
             origin = release.origin
         } else if description.contains("://") {
-            guard let parts = description.wholeMatch(of: #/(https?://[^\s#]+)#sha256[=:]([0-9a-fA-F]{64})/#) else {
+            guard let (url, sha256) = description.checkedDownload else {
                 throw .failed(
                     "the address of an engine must have the form https://…#sha256=DIGEST, so that the download can be checked")
             }
-            origin = .download(url: String(parts.1), sha256: parts.2.lowercased())
+            origin = .download(url: url, sha256: sha256)
         } else {
             guard !description.isEmpty else { throw .failed("the version of the engine is empty") }
             origin = .file(description)
@@ -58,5 +58,12 @@ public struct EngineSource: Sendable, Equatable, CustomStringConvertible {
         var copy = self
         if let path { copy.origin = .file(PathPair.absolute(path, in: folder)) }
         return copy
+    }
+}
+
+extension String {
+    /// The parts of `URL#sha256=DIGEST`; nil for another text.
+    var checkedDownload: (url: String, sha256: String)? {
+        wholeMatch(of: #/(https?://[^\s#]+)#sha256[=:]([0-9a-fA-F]{64})/#).map { (String($0.1), $0.2.lowercased()) }
     }
 }

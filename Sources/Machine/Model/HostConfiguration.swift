@@ -111,8 +111,10 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
     public var domainUUID: String?
     /// nil means the machine's name.
     package var domainName: String?
-    /// Digest of the guest image below the machine's disk.
+    /// Digest of the guest image or the cloud image below the machine's disk.
     public var image: String?
+    /// nil for a machine of the guest image.
+    public var system: SystemConfiguration?
     /// Digest of the template that the machine was forked from; nil if it was booted.
     public var template: String?
     /// nil means `engine`.
@@ -171,6 +173,7 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
         try read(.domainUUID, into: &domainUUID)
         try read(.domainName, into: &domainName)
         try read(.image, into: &image)
+        try read(.system, into: &system)
         try read(.template, into: &template)
         try read(.orchestrator, into: &orchestrator)
         try read(.swarmd, into: &swarmd)
@@ -214,6 +217,7 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
         case domainUUID = "DomainUUID"
         case domainName = "DomainName"
         case image = "Image"
+        case system = "System"
         case template = "Template"
         case orchestrator = "Orchestrator"
         case swarmd = "SwarmdDigest"
@@ -262,7 +266,7 @@ public struct EngineOptions: Codable, Sendable, Equatable {
     /// Empty selects the engine's default.
     public var storageDriver = ""
     public var registryMirrors: [String] = []
-    /// URL of the script that installs an engine on a host without one (driver `generic`).
+    /// URL of the script that installs an engine on a host without one (driver `generic`, or a cloud image).
     public var installURL = ""
 
     public init() {}

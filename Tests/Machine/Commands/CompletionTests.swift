@@ -46,7 +46,7 @@ import Testing
         #expect(try await complete("docker-machine env --shell f") == ["fish"])
         #expect(
             try await complete("docker-machine image ") == [
-                "build", "template", "engine", "unpack", "ls", "rm", "save", "load", "inspect",
+                "build", "template", "engine", "system", "unpack", "ls", "rm", "save", "load", "inspect",
             ])
         #expect(try await complete("docker-machine image template --") == ["--memory", "--cpus", "--orchestrator", "--help"])
         #expect(try await complete("docker-machine image template --memory ") == [])

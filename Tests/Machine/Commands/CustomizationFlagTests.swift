@@ -12,7 +12,7 @@ import Testing
         let line =
             "--engine-version v28.5 --extra-disk 10GB --extra-disk 512 --extra-network 10.1.0.5/16,MTU=1400 --provision-package Git,jq"
         let request = try options(line).requests[0]
-        #expect(request.customization.engine?.description == "v28.5" && request.customization.packages == ["git", "jq"])
+        #expect(request.customization.engine?.description == "v28.5" && request.customization.packages == ["Git", "jq"])
         #expect(request.disksMB == [10240, 512])
         #expect(request.cards == [try NetworkCard(subnet: "10.1.0.0/16", mtu: 1400, address: "10.1.0.5")])
     }

@@ -41,7 +41,7 @@ import Testing
     }
 
     /// QEMU before 8.0 emulates `cmpxchg16b` incorrectly, but Swift's runtime requires it.
-    @Test func `only machines with swarmd emulate cmpxchg16b`() {
+    @Test func `machines with swarmd emulate cmpxchg16b, whatever their kernel is told`() {
         for (swarmd, isThere) in [(nil, false), (disk, true)] as [(SwarmdVolume?, Bool)] {
             var domain = domain(swarmd)
             domain.hardwareAcceleration = false

@@ -299,6 +299,10 @@ package final class FakeFleet: Fleet, Sendable {
 
     package func shell(on name: String, asRoot: Bool) async throws -> Int32 { 0 }
 
+    package func fetch(_ system: SystemSource, log: @escaping @Sendable (String) -> Void) async throws {}
+
+    package func consoleTail(of name: String) async -> String? { "\(name) login:" }
+
     package func swarm(of name: String) async throws -> any SwarmClient {
         guard let machine = state.withLock({ $0.machines[name] }), machine.state == .running else {
             throw FakeError("Host is not running")

@@ -101,7 +101,7 @@ struct LabOptions: ParsableArguments {
 
     func workspace(
         _ lab: String?, orchestrator: Orchestrator? = nil, isLight: Bool = false, isFaithful: Bool? = nil,
-        engine: EngineSource? = nil, seed: Int? = nil,
+        engine: EngineSource? = nil, system: SystemSource? = nil, seed: Int? = nil,
         events: @escaping LabEvents = { _ in }
     ) async throws -> Workspace {
         let found = try find(lab)
@@ -115,7 +115,7 @@ struct LabOptions: ParsableArguments {
         }
         var workspace = try Workspace(
             found, fleet: await fleet(), store: store, orchestrator: orchestrator, isLight: isLight, isFaithful: isFaithful,
-            engine: engine, seed: seed,
+            engine: engine, system: system, seed: seed,
             events: events)
         // If the run is killed, the next one has to remove the lab.
         if enclosingRun(of: workspace.name) != nil { workspace.isTemporary = try store.loadUp(workspace.name).isTemporary }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import LabCore
+import MachineModel
 
 /// Options of `resume` and `rewind`.
 struct RecoveryOptions: ParsableArguments {
@@ -25,9 +26,10 @@ extension LabOptions {
     ///
     /// - Parameters:
     ///   - up: settings for new machines.
+    ///   - system: replaces the systems of the lab file.
     ///   - progress: shows the progress; nil for the standard output.
     func withLockedLab<Result>(
-        _ lab: String?, up: UpOptions?, progress: ProgressPrinter? = nil,
+        _ lab: String?, up: UpOptions?, system: SystemSource? = nil, progress: ProgressPrinter? = nil,
         _ body: (Workspace, ProgressPrinter) async throws -> Result
     ) async throws -> Result {
         let found = try find(lab)
@@ -35,7 +37,7 @@ extension LabOptions {
         defer { progress.finish() }
         let workspace = try await workspace(
             lab, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false, isFaithful: up?.isFaithful, engine: up?.engine(),
-            seed: up?.seed
+            system: system, seed: up?.seed
         ) { progress($0) }
         let lock = try lock(workspace.name)
         defer { lock.release() }

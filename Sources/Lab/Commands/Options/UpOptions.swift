@@ -28,7 +28,7 @@ struct UpOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "Version of Docker on all machines: 20.10, 26, 28, or the path of an archive. lab run also accepts a list such as 26,28, and runs once for each version.",
+            "Version of Docker on all machines: 20.10, 26, 27, 28, 29, or the path of an archive. lab run also accepts a list such as 26,28, and runs once for each version.",
             valueName: "version"))
     var engineVersion: String?
 

@@ -4,7 +4,8 @@ import LabFile
 
 struct PrintInventory: LabVerb {
     static let configuration = CommandConfiguration(
-        commandName: "inventory", abstract: "Print the machines as an Ansible inventory, with the groups managers and workers.",
+        commandName: "inventory",
+        abstract: "Print the machines as an Ansible inventory, with the groups managers, workers and those of the lab file.",
         discussion: """
             lab inventory > inventory.yaml; ansible -i inventory.yaml all -m ping. Testinfra reads the inventory, too. Print it again \
             after you recreate the lab, because the addresses may change.

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import LabCore
 import LabFile
+import MachineModel
 import Processes
 import Synchronization
 
@@ -21,6 +22,7 @@ struct Run: LabVerb {
 
     @OptionGroup var options: LabOptions
     @OptionGroup var up: UpOptions
+    @OptionGroup var systems: SystemOptions
 
     @Flag(help: "Leave the lab up after the run.")
     var keep = false
@@ -80,7 +82,7 @@ struct Run: LabVerb {
     var command: [String] = []
 
     var remote: RemoteUse {
-        .init(lab: lab, placement: .creating, reads: each + up.files, writes: [junit, artifacts], relay: .output)
+        .init(lab: lab, placement: .creating, reads: each + up.files + systems.files, writes: [junit, artifacts], relay: .output)
     }
 
     mutating func validate() throws {
@@ -92,9 +94,19 @@ struct Run: LabVerb {
         if !each.isEmpty, step != nil { throw ValidationError("--each needs all steps of the lab, so leave --step out") }
         if !command.isEmpty, step != nil { throw ValidationError("A command needs all steps of the lab, so leave --step out") }
         if !command.isEmpty, !each.isEmpty { throw ValidationError("Give either --each or a command after --") }
-        if try up.engines().count > 1, keep || checkpointSteps || from != nil || onFailure == .checkpoint || up.keepOnFailure {
-            throw ValidationError("Each --engine-version needs new machines, so the lab cannot stay up: give one version")
+        if systems.system != nil, up.engineVersion != nil {
+            throw ValidationError(
+                "A system gets the version of Docker that its install script chooses: leave --engine-version out")
         }
+        if let (option, noun) = try list(), keep || checkpointSteps || from != nil || onFailure == .checkpoint || up.keepOnFailure
+        {
+            throw ValidationError("Each \(option) needs new machines, so the lab cannot stay up: give one \(noun)")
+        }
+    }
+
+    /// Returns the option that has several values, each of which needs a run.
+    private func list() throws -> (option: String, noun: String)? {
+        try systems.all().count > 1 ? ("--system", "system") : up.engines().count > 1 ? ("--engine-version", "version") : nil
     }
 
     /// Returns true if the only word after `--` names a lab, and no program.
@@ -113,16 +125,18 @@ struct Run: LabVerb {
         let isUp = try options.store.load(topology.name) != nil
         var up = up
         if !isUp, !topology.namesOrchestrator { up.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator() }
-        let engines = try up.engines()
-        guard engines.count > 1 else { return try finish([await run(with: up, after: [])]) }
-        guard !isUp else {
-            throw LabError("the lab is up, but each --engine-version needs new machines: take it down first (lab down)")
-        }
+        guard let (option, _) = try list() else { return try finish([await run(with: up, system: systems.only(), after: [])]) }
+        guard !isUp else { throw LabError("the lab is up, but each \(option) needs new machines: take it down first (lab down)") }
+        let (engines, systems) = (try up.engines(), try systems.all())
         for engine in engines { try await options.fleet().fetch(engine) { Terminal.write($0 + "\n", to: .errors) } }
+        for system in systems { try await options.fleet().fetch(system) { Terminal.write($0 + "\n", to: .errors) } }
         var reports: [RunReport] = []
         for engine in engines where reports.last?.interrupted != true {
             up.engineVersion = engine.argument
-            reports.append(try await run(with: up, after: reports))
+            reports.append(try await run(with: up, system: nil, after: reports))
+        }
+        for system in systems where reports.last?.interrupted != true {
+            reports.append(try await run(with: up, system: system, after: reports))
         }
         Terminal.write("\n" + reports.map { summary($0) + "\n" }.joined(), to: format == .json ? .errors : .output)
         try finish(reports)
@@ -142,13 +156,14 @@ struct Run: LabVerb {
         if let status = reports.map(\.exitStatus).max(), status != 0 { throw ExitCode(status) }
     }
 
-    /// - Parameter earlier: the runs with other engines, which share the JUnit file.
-    private func run(with up: UpOptions, after earlier: [RunReport]) async throws -> RunReport {
+    /// - Parameter earlier: the runs with other engines or systems, which share the JUnit file.
+    private func run(with up: UpOptions, system: SystemSource?, after earlier: [RunReport]) async throws -> RunReport {
         let scripts = try ScriptSelection.files(each, in: URL(filePath: FileManager.default.currentDirectoryPath))
-        let failures = FailureRecorder.Options(artifacts: try artifactFolder(for: up), savesMachines: onFailure == .checkpoint)
+        let failures = FailureRecorder.Options(
+            artifacts: try artifactFolder(for: up, system: system), savesMachines: onFailure == .checkpoint)
         let stream = format == .json ? CommandContext.Stream.errors : .output
         let printer = ProgressPrinter(file: try options.find(lab).file.shownPath, stream: stream)
-        return try await options.withLockedLab(lab, up: up, progress: printer) { workspace, progress in
+        return try await options.withLockedLab(lab, up: up, system: system, progress: printer) { workspace, progress in
             var runner = LabRunner.Options(
                 continues: continues, only: try step.map { try Pattern($0) }, timeout: timeout?.duration,
                 createsCheckpoints: checkpointSteps, failures: failures, scripts: scripts)
@@ -180,12 +195,13 @@ struct Run: LabVerb {
     }
 
     /// Creates the folder before the machines, in case that fails.
-    private func artifactFolder(for run: UpOptions) throws -> URL? {
+    private func artifactFolder(for run: UpOptions, system: SystemSource?) throws -> URL? {
         guard let artifacts else { return nil }
         var folder = URL(filePath: artifacts, directoryHint: .isDirectory).absoluteURL
         if try up.engines().count > 1, let name = run.engineVersion?.split(separator: "/").last {
             folder.append(path: "docker-\(name)")
         }
+        if try systems.all().count > 1, let name = system?.description.split(separator: "/").last { folder.append(path: name) }
         do { try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true) } catch {
             throw LabError("--artifacts: cannot create \(folder.path): \(error.localizedDescription)")
         }
@@ -215,9 +231,9 @@ struct Run: LabVerb {
         let verdict = report.exitStatus == 0 ? Colour.green("passed") : Colour.red("FAILED")
         let commands = report.results.map(\.failedCommands).reduce(0, +)
         let remark = commands == 0 ? "" : "; \(commands) of its commands failed"
-        let engine = report.engineVersion.map { " with Docker \($0)" } ?? ""
+        let variant = report.variant.map { " with \($0)" } ?? ""
         return
-            "Lab \"\(report.lab)\" \(verdict)\(engine): \(report.results.count) steps, \(counts.isEmpty ? "none run" : counts)\(remark) "
+            "Lab \"\(report.lab)\" \(verdict)\(variant): \(report.results.count) steps, \(counts.isEmpty ? "none run" : counts)\(remark) "
             + "(\(report.duration.brief))"
     }
 }

@@ -15,7 +15,7 @@ struct ClusterEvidence: Sendable {
         self.timeout = timeout ?? (lab.topology.isLight ? .seconds(20) : .seconds(60))
     }
 
-    /// Writes `MACHINE.log`, `swarm.txt`, `services/SERVICE.log` and `cluster.svg`.
+    /// Writes `MACHINE.log`, `swarm.txt`, `services/SERVICE.log` and `cluster.svg`, and `MACHINE.console` for cloud images.
     ///
     /// - Parameter since: the beginning of the journals.
     /// - Returns: one line for each machine that did not answer.
@@ -45,10 +45,15 @@ struct ClusterEvidence: Sendable {
 
     /// Returns the reason if the machine does not answer.
     private func writeJournal(of machine: FleetMachine?, _ name: String, to folder: URL, since: Date) async throws -> String? {
+        // In a cloud image, the user's own set-up is under test. It may also have locked this program out.
+        let isSystem = lab.systemMachines.contains(name)
+        if isSystem, let console = await lab.fleet.consoleTail(of: name) {
+            try Data((console + "\n").utf8).write(to: folder.appending(path: "\(name).console"), options: .atomic)
+        }
         // Limits a journal that a service floods.
         let command =
-            "sudo journalctl --no-pager --output=short-iso --since=@\(Int(since.timeIntervalSince1970)) --unit=docker --unit=swarmd "
-            + "| tail --bytes=20M"
+            "sudo journalctl --no-pager --output=short-iso --since=@\(Int(since.timeIntervalSince1970)) "
+            + (isSystem ? "" : "--unit=docker --unit=swarmd ") + "| tail --bytes=20M"
         let (text, reason): (String, String?)
         do {
             text = try await run(command, on: machine).text
@@ -71,6 +76,7 @@ struct ClusterEvidence: Sendable {
             guard result.succeeded else { throw LabError(result.errorText.trimmed) }
         }
         guard let manager = search.manager else {
+            if !lab.hasEngines { return "The lab has no swarm.\n" }
             return "No manager answers:\n" + search.problems.map { "    \($0)\n" }.joined()
         }
         let commands = [

@@ -55,9 +55,10 @@ public struct FaultList: Sendable {
             throw LabError("\"\(fault.verb.rawValue)\" of \(fault.machines[0]) from itself changes nothing: name another machine")
         }
         try await exclusively {
-            let affected = Set(fault.machines + fault.ends(among: names))
+            if let undone = try await verify(since: Date()) { throw LabError(undone) }
+            let (affected, systems) = (Set(fault.machines + fault.ends(among: names)), lab.systemMachines)
             try await run(on: affected) { name in
-                let needs = FaultProgram.needs(fault, on: name)
+                let needs = FaultProgram.needs(fault, on: name, isCloudImage: systems.contains(name))
                 return needs.isEmpty ? nil : (["check"] + needs, nil)
             }
             try save(all() + [ActiveFault(fault: fault, end: Date() + fault.time.seconds)])
@@ -76,8 +77,10 @@ public struct FaultList: Sendable {
     /// Ends the faults of some machines, or all. Faults that name other machines, too, continue for those.
     ///
     /// - Parameter name: ends only the faults with this name.
+    /// - Throws: ``LabError`` after their end, if a machine had undone one.
     public func heal(_ machines: [String] = [], named name: String? = nil) async throws {
         try await exclusively {
+            let undone = try await verify(since: .distantPast)
             let isEverything = machines.isEmpty && name == nil
             // The end of all faults needs no list, so it also repairs a damaged one.
             let before = isEverything ? [] : try all()
@@ -90,7 +93,38 @@ public struct FaultList: Sendable {
             let healed = isEverything ? names : []
             let changed = before.filter { !after.contains($0) }.map(\.fault)
             try await update(changed.reduce(into: Set(healed + machines)) { $0.formUnion($1.machines + $1.ends(among: names)) })
+            if let undone { throw LabError(undone) }
         }
+    }
+
+    /// Returns an explanation if a cloud image has undone a fault that was in force at some time after `since`, or cannot tell.
+    ///
+    /// - Throws: `CancellationError` only.
+    func undoneFaults(since: Date) async throws -> String? {
+        guard !systemMachines(withFaultsAfter: since).isEmpty else { return nil }
+        var undone: String?
+        do { try await exclusively { undone = try await verify(since: since) } } catch {
+            try Task.checkCancellation()
+            return "\(error)"
+        }
+        return undone
+    }
+
+    private func verify(since: Date) async throws -> String? {
+        let (asked, active) = (systemMachines(withFaultsAfter: since), systemMachines(withFaultsAfter: Date()))
+        guard !asked.isEmpty, try await !lab.machines().contains(where: \.isSuspended) else { return nil }
+        do { try await run(on: asked) { (["verify", active.contains($0) ? "active" : "ended"], nil) } } catch let error
+            as LabError
+        {
+            return "a fault did not hold, so what happened meanwhile proves nothing:\n\(error)"
+        }
+        return nil
+    }
+
+    private func systemMachines(withFaultsAfter date: Date) -> Set<String> {
+        let systems = lab.systemMachines
+        guard !systems.isEmpty, let faults = try? all(now: date) else { return [] }
+        return systems.intersection(faults.flatMap { $0.fault.machines + $0.fault.ends(among: names) })
     }
 
     /// Puts machines that have started again into the state that the faults in force demand.

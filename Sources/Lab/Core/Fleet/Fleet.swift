@@ -44,6 +44,12 @@ public protocol Fleet: Sendable {
     /// Downloads or unpacks an engine, so that ``changeEngine(of:to:)`` finds it.
     func fetch(_ engine: EngineSource, log: @escaping @Sendable (String) -> Void) async throws
 
+    /// Downloads and checks a cloud image, so that ``create(_:log:)`` finds it.
+    func fetch(_ system: SystemSource, log: @escaping @Sendable (String) -> Void) async throws
+
+    /// The last lines of a machine's serial console; nil if they cannot be read.
+    func consoleTail(of name: String) async -> String?
+
     /// Starts a stopped machine and returns when its engine responds.
     func start(_ name: String) async throws
 

@@ -19,6 +19,8 @@ public struct FleetMachine: Sendable, Equatable {
     public var subnet: String?
     /// The addresses of `eth1` and so on.
     public var furtherAddresses: [String] = []
+    /// Nil for a machine of the guest image.
+    public var system: SystemConfiguration?
 
     public init(
         name: String, id: String? = nil, state: MachineState?, address: String? = nil, url: String? = nil, network: String? = nil

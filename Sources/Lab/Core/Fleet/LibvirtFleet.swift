@@ -38,6 +38,7 @@ public struct LibvirtFleet: Fleet {
         let driver = machine.configuration.driver
         (described.reservedAddress, described.subnet) = (driver.ipAddress.isEmpty ? nil : driver.ipAddress, driver.hostOnlyCIDR)
         described.furtherAddresses = machine.configuration.driver.cards?.compactMap(\.address) ?? []
+        described.system = driver.system
         return described
     }
 
@@ -62,6 +63,12 @@ public struct LibvirtFleet: Fleet {
     public func fetch(_ engine: EngineSource, log: @escaping @Sendable (String) -> Void) async throws {
         _ = try await EngineCache(store: machines.store).archive(for: engine, log: log)
     }
+
+    public func fetch(_ system: SystemSource, log: @escaping @Sendable (String) -> Void) async throws {
+        _ = try await SystemCache(store: machines.store).image(for: system, log: log)
+    }
+
+    public func consoleTail(of name: String) async -> String? { try? await machines.machine(name).consoleTail() }
 
     public func start(_ name: String) async throws { try await machines.machine(name).start { _ in } }
 
@@ -180,6 +187,8 @@ public struct LibvirtFleet: Fleet {
     }
 
     public func swarm(of name: String) async throws -> any SwarmClient {
-        try EngineSwarm(await machines.machine(name).endpoint())
+        let machine = try machines.machine(name)
+        guard machine.hasEngine else { return AbsentEngine(machine: name) }
+        return try EngineSwarm(await machine.endpoint())
     }
 }

@@ -53,7 +53,12 @@ public struct ImagePull: Sendable {
     /// - Returns: true if all images are there.
     public func run(report: @Sendable (String, String) -> Void) async throws -> Bool {
         let images = ImageReferences.all(in: lab.topology)
-        guard !images.isEmpty else { throw LabError("lab \"\(lab.name)\" names no images") }
+        let systems = lab.topology.machines.compactMap { lab.request(for: $0).system }
+        guard !images.isEmpty || !systems.isEmpty else { throw LabError("lab \"\(lab.name)\" names no images") }
+        for (index, system) in systems.enumerated() where !systems[..<index].contains(system) {
+            try await lab.fleet.fetch(system) { lab.events(.note($0)) }
+            report(system.description, "ready")
+        }
         var isComplete = true
         for image in images {
             guard image.prefixMatch(of: #/(localhost|127\.0\.0\.1):/#) == nil else {

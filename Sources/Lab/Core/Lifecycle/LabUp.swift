@@ -65,6 +65,7 @@ public struct LabUp: Sendable {
         state.isLight = lab.topology.isLight
         state.isFaithful = lab.topology.isFaithful
         state.engineVersion = lab.topology.engine?.argument
+        state.system = lab.topology.system?.argument
         state.seed = lab.topology.seed
         state.isTemporary = lab.isTemporary
         // Save the names before creating machines, so that `lab down` can remove them after a crash.
@@ -74,7 +75,7 @@ public struct LabUp: Sendable {
 
         let created = Mutex<[String]>([])
         do {
-            async let standIns = lab.fleet.standInNotice(for: lab.topology.imageOrder)
+            async let standIns = lab.hasEngines ? lab.fleet.standInNotice(for: lab.topology.imageOrder) : nil
             var summary = try await bringUpMachines(present, created)
             if !summary.resumed.isEmpty { try await waitForSwarm(before?.suspension?.swarm) }
             summary.updated = try await updateSwarmd()
@@ -160,6 +161,17 @@ public struct LabUp: Sendable {
             throw LabError(
                 "lab \"\(lab.name)\" is up without --engine-version \(engine); take it down first (\(lab.command("down"))), "
                     + "or change its engines with docker-machine upgrade --engine-version")
+        }
+        for wanted in lab.topology.machines where wanted.creation == .up {
+            guard let machine = present.first(where: { $0.name == wanted.name }), machine.state != nil, machine.state != .error
+            else { continue }
+            let request = lab.request(for: wanted)
+            guard machine.system?.source != request.system?.argument || machine.system?.hasEngine == false && request.hasEngine
+            else { continue }
+            let system = machine.system.map { $0.source + ($0.hasEngine ? "" : " without Docker") } ?? "Swarmlab's guest image"
+            throw LabError(
+                "machine \"\(machine.name)\" runs \(system), which it cannot change; take the lab down first (\(lab.command("down")))"
+            )
         }
         if lab.store.instance != nil, let conflict = lab.topology.conflictWithInstances { throw LabError(conflict) }
         for machine in lab.topology.machines

@@ -1,5 +1,6 @@
 import Foundation
 import LabFile
+import MachineCore
 
 /// Finds what ``LabUp`` would refuse in a valid lab file, without creating anything.
 public struct LabValidation: Sendable {
@@ -11,11 +12,13 @@ public struct LabValidation: Sendable {
     public func problems() async -> [Diagnostic] {
         let (topology, folder) = (found.topology, found.file.deletingLastPathComponent())
         var (problems, reasons): ([Diagnostic], Set<String>) = ([], [])
+        var checked: Set<String> = []
         for machine in topology.machines where machine.creation == .up {
             let request = topology.request(for: machine, in: folder)
             do {
                 try request.check()
                 _ = try request.customization.digest()
+                if let system = request.system, checked.insert(system.argument).inserted { try await SystemCache.check(system) }
             } catch {
                 guard reasons.insert("\(error)").inserted else { continue }
                 problems.append(Diagnostic(.error, line: machine.line, column: 1, "machine \"\(machine.name)\": \(error)"))

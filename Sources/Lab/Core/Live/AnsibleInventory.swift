@@ -6,19 +6,26 @@ import Processes
 public struct AnsibleInventory: Sendable {
     private var groups: [TopologyMachine.Role: [String]] = [:]
 
+    /// The names of the machines in each group of the lab file.
+    private var members: [String: [String]] = [:]
+
     public var isEmpty: Bool { groups.isEmpty }
 
     public init() {}
 
-    /// The running machines of a lab, with their present roles.
+    /// The running machines of a lab, with their present roles and their groups.
     public init(of lab: Workspace) async throws {
         for machine in try await LabSnapshot.capture(lab).machines where machine.machine?.state == .running {
-            add(machine.name, role: machine.node?.role ?? machine.role, try await lab.fleet.sshConfiguration(of: machine.name))
+            add(
+                machine.name, role: machine.node?.role ?? machine.role, group: lab.topology.machine(machine.name)?.group,
+                try await lab.fleet.sshConfiguration(of: machine.name))
         }
     }
 
     /// - Parameter configuration: the machine's section of an ssh_config(5).
-    public mutating func add(_ name: String, role: TopologyMachine.Role, _ configuration: String) {
+    public mutating func add(_ name: String, role: TopologyMachine.Role, group: String? = nil, _ configuration: String) {
+        // The groups of the roles follow the swarm, and Ansible has the other two.
+        if let group, !["managers", "workers", "all", "ungrouped"].contains(group) { members[group, default: []].append(name) }
         var settings: [(key: String, value: String)] = configuration.split(separator: "\n").compactMap { line in
             let parts = line.trimmingPrefix { $0 == " " }.split(separator: " ", maxSplits: 1).map(String.init)
             return parts.count == 2 && parts[0] != "Host" ? (parts[0], parts[1]) : nil
@@ -42,6 +49,9 @@ public struct AnsibleInventory: Sendable {
         for (role, name) in [(TopologyMachine.Role.manager, "managers"), (.worker, "workers")] {
             let machines = groups[role] ?? []
             text += "    \(name):\n      hosts:\(machines.isEmpty ? " {}" : "")\n" + Self.indented(machines, by: 8)
+        }
+        for (group, names) in members.sorted(by: { $0.key < $1.key }) {
+            text += "    \(Self.quoted(group)):\n      hosts:\n" + Self.indented(names.map { Self.quoted($0) + ":" }, by: 8)
         }
         return text
     }

@@ -58,6 +58,7 @@ public struct LabRun: Sendable {
         do {
             report = try await LabRunner(lab, options: runner).run()
             report.engineVersion = lab.topology.engine?.description
+            report.system = lab.topology.system?.description
             if !report.interrupted { report.kindnesses = await Kindnesses(of: lab) }
             try finished(report)
         } catch {

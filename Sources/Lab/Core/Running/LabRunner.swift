@@ -109,6 +109,9 @@ public struct LabRunner: Sendable {
                         }
                         result = try await runner.complete(step, number: number, values: &values, proofs: proofs)
                     }
+                    if result.verdict == .passed, let undone = try await FaultList(lab).undoneFaults(since: since) {
+                        (result.verdict, result.exitStatus) = (.error(undone), nil)
+                    }
                     // The step may have created machines.
                     if createsMachines, case .run(_, on: .host) = step.action { try await PeerLogins(lab).update() }
                 } catch let error as StepError {

@@ -39,6 +39,7 @@ public enum RunJSON {
         var lab: String
         var orchestrator: String
         var engineVersion: String?
+        var system: String?
         var result: String
         var exitStatus: Int32
         var steps: Int
@@ -76,6 +77,7 @@ public enum RunJSON {
         encoded(
             End(
                 lab: report.lab, orchestrator: report.orchestrator.rawValue, engineVersion: report.engineVersion,
+                system: report.system,
                 result: report.interrupted ? "interrupted" : report.exitStatus == 0 ? "passed" : "failed",
                 exitStatus: report.exitStatus, steps: report.results.count, passed: report.passed, failed: report.failed,
                 errors: report.errors, skipped: report.skipped, seconds: report.duration.roundedSeconds,

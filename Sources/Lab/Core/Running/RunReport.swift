@@ -11,6 +11,8 @@ public struct RunReport: Sendable, Equatable {
     public var interrupted: Bool
     /// The value of `--engine-version`.
     public var engineVersion: String?
+    /// The value of `--system`.
+    public var system: String?
     public var kindnesses = Kindnesses()
 
     public init(
@@ -25,8 +27,11 @@ public struct RunReport: Sendable, Equatable {
         self.interrupted = interrupted
     }
 
-    /// The name of the lab, which distinguishes runs with different engines.
-    public var title: String { engineVersion.map { "\(lab) (Docker \($0))" } ?? lab }
+    /// The system or the engine that the command line has chosen for this run.
+    public var variant: String? { system ?? engineVersion.map { "Docker \($0)" } }
+
+    /// The name of the lab, which distinguishes runs with different systems or engines.
+    public var title: String { variant.map { "\(lab) (\($0))" } ?? lab }
 
     public var passed: Int { results.count { $0.verdict == .passed } }
     public var failed: Int { results.count { if case .failed = $0.verdict { true } else { false } } }

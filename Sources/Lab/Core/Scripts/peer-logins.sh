@@ -8,9 +8,11 @@ put() { # OWNER MODE PATH BASE64
     chmod "$2" "$3.new"
     mv -f "$3.new" "$3"
 }
-mkdir -p /etc/ssh/ssh_config.d
+mkdir -p -m 755 /etc/ssh/ssh_config.d
 put docker 600 "$1" "$2"
 # docker-machine writes the first file of authorized keys, and users may do so, too. The second has those of the provisioning.
 keys=/home/docker/.ssh/authorized_keys2 key=$(printf %s "$3" | base64 -d)
+# Other systems may read only the first.
+[ -d /usr/lib/swarmlab ] || keys=${keys%2}
 grep -qsxF -e "$key" $keys || put docker 600 $keys "$({ echo "$key"; cat $keys 2>/dev/null; } | base64)"
 put root 644 /etc/ssh/ssh_config.d/lab.conf "$4"

@@ -15,6 +15,8 @@ public struct LabState: Codable, Sendable, Equatable {
     public var isFaithful = false
     /// The value of `--engine-version` with which the lab came up.
     public var engineVersion: String?
+    /// The value of `--system` with which the lab came up.
+    public var system: String?
     /// The seed that has chosen the lab's puzzle.
     public var seed: Int?
     /// The machines that `lab down` removes. Recorded before they are created.
@@ -58,6 +60,7 @@ public struct LabState: Codable, Sendable, Equatable {
         isLight = try values.decodeIfPresent(Bool.self, forKey: .isLight) ?? false
         isFaithful = try values.decodeIfPresent(Bool.self, forKey: .isFaithful) ?? false
         engineVersion = try values.decodeIfPresent(String.self, forKey: .engineVersion)
+        system = try values.decodeIfPresent(String.self, forKey: .system)
         seed = try values.decodeIfPresent(Int.self, forKey: .seed)
         machines = try values.decode([String].self, forKey: .machines)
         created = try values.decode(Date.self, forKey: .created)

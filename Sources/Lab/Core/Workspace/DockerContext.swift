@@ -48,11 +48,12 @@ struct DockerContext: Sendable {
         }
     }
 
-    /// The first machine that is a manager now. Before a step has formed the swarm, the first machine that runs.
+    /// The first machine that is a manager now. Before a step has formed the swarm, the first machine that runs and has Docker.
     ///
     /// Unlike ``ManagerSearch``, it keeps to the order of the lab file and needs no quorum, so that the context stays with one machine.
     static func manager(of lab: Workspace) async -> String? {
-        let running = ((try? await lab.machines()) ?? []).filter { $0.state == .running }.map(\.name)
+        let running = ((try? await lab.machines()) ?? []).filter { $0.state == .running && $0.system?.hasEngine != false }.map(
+            \.name)
         let managers = Set(lab.topology.managers.map(\.name))
         for name in running.filter(managers.contains) + running.filter({ !managers.contains($0) }) {
             let fleet = lab.fleet

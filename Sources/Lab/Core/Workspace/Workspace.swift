@@ -34,13 +34,20 @@ public struct Workspace: Sendable {
     ///   - isLight: true if the user asks for light machines.
     ///   - isFaithful: replaces the setting of the lab.
     ///   - engine: replaces the versions of the lab's engines.
+    ///   - system: replaces the systems of the lab's machines.
     ///   - seed: chooses a puzzle, unless the lab is up with one.
     public init(
         _ found: LabLocator.Found, fleet: any Fleet, store: LabStore, orchestrator: Orchestrator? = nil, isLight: Bool = false,
-        isFaithful: Bool? = nil, engine: EngineSource? = nil, seed: Int? = nil, events: @escaping LabEvents = { _ in }
+        isFaithful: Bool? = nil, engine: EngineSource? = nil, system: SystemSource? = nil, seed: Int? = nil,
+        events: @escaping LabEvents = { _ in }
     ) throws {
         var topology = try (store.load(found.topology.name)?.seed ?? seed).map(found.topology.drawn) ?? found.topology
         topology.orchestrator = orchestrator ?? LabState.orchestrator(of: topology, store: store)
+        if let system = try system ?? store.load(topology.name)?.system.map(SystemSource.init) {
+            try topology.replaceSystems(by: system)
+        }
+        if orchestrator == nil, !topology.namesOrchestrator, topology.prefersEngine { topology.orchestrator = .engine }
+        if let conflict = topology.conflictWithSystems { throw LabError(conflict) }
         // Another instance probably uses the subnet of the lab file.
         if store.instance != nil { topology.network = nil }
         topology.isLight = try isLight || store.load(topology.name)?.isLight ?? false
@@ -90,6 +97,12 @@ public struct Workspace: Sendable {
         request.address = request.address ?? formerAddresses[machine.name]
         return request
     }
+
+    /// The names of the machines that run a cloud image.
+    var systemMachines: Set<String> { Set(topology.machines.filter { $0.request.system != nil }.map(\.name)) }
+
+    /// False if no machine gets Docker.
+    var hasEngines: Bool { topology.machines.contains { request(for: $0).hasEngine } }
 
     /// The same lab, without reports of progress.
     package var quiet: Workspace {

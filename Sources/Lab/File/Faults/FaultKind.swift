@@ -28,12 +28,15 @@ protocol LastingFault: FaultKind {
     ///
     /// - Parameter isNamed: false for a machine at the other end of a connection.
     func needs(isNamed: Bool) -> [String]
+    /// The programs that not every system has.
+    var programs: [String] { get }
     /// Why containers cannot have this fault; nil if they can.
     var conflictWithContainers: String? { get }
 }
 
 extension LastingFault {
     var action: FaultAction { .begin }
+    var programs: [String] { [] }
 }
 
 /// A fault that can concern packets between machines.
@@ -50,6 +53,7 @@ protocol DroppingFault: ConnectionFault {}
 
 extension DroppingFault {
     var conflictWithContainers: String? { nil }
+    var programs: [String] { ["nft"] }
     func needs(isNamed: Bool) -> [String] { [] }
     var affectsConnections: Bool { true }
     var withoutConnections: Self? { nil }
@@ -58,6 +62,7 @@ extension DroppingFault {
 /// Something in a machine that faults change.
 enum MachinePart: Sendable {
     /// The machine calls `set_NAME VALUE` whenever the value changes. The empty value is the healthy one.
+    /// `holds_NAME VALUE`, if it exists, fails when something else has undone the change.
     case state(String, @Sendable (FaultPlan.State) -> String)
     /// The machine calls `begin_NAME VALUE` with each new plan.
     case plan(String, @Sendable (FaultPlan) -> String)

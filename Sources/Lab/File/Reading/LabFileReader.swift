@@ -21,6 +21,11 @@ struct LabFileReader {
             name: name, summary: lab.localizedText("description") ?? "", orchestrator: orchestrator, network: network,
             machines: named.map(\.machine), variables: variables)
         topology.namesOrchestrator = lab.has("orchestrator")
+        if topology.namesOrchestrator, let conflict = topology.conflictWithSystems {
+            findings.error(lab["orchestrator"] ?? lab.node, conflict)
+        } else if !topology.namesOrchestrator, topology.prefersEngine {
+            topology.orchestrator = .engine
+        }
         topology.choices = choices.filter { $0.value.count > 1 }
         topology.syllabus = readSyllabus(lab)
         topology.images = lab.strings("images") ?? []
@@ -184,9 +189,10 @@ extension LabFileReader {
         _ name: String, _ own: MachineSettings, _ group: String?, _ inheritance: Inheritance
     ) -> TopologyMachine {
         var machine = TopologyMachine(name: name)
-        inheritance.defaults.apply(to: &machine)
-        if let group { inheritance.groups[group]?.apply(to: &machine) }
-        own.apply(to: &machine)
+        machine.group = group
+        let levels = [inheritance.defaults, group.flatMap { inheritance.groups[$0] }, own].compactMap(\.self)
+        for settings in levels { settings.apply(to: &machine) }
+        if machine.request.system != nil, levels.allSatisfy({ $0.role == nil }) { machine.role = .none }
         if machine.role == .none {
             // Inherited node settings have no effect outside the swarm.
             machine.labels = [:]
@@ -199,7 +205,7 @@ extension LabFileReader {
         if machine.creation == .steps, !machine.request.isPlain || own.address != nil {
             findings.error(
                 reader?.keyNode("create") ?? node,
-                "machine \"\(machine.name)\" is created by the lab's steps, so its version, provisioning, disks, folders and addresses "
+                "machine \"\(machine.name)\" is created by the lab's steps, so its system, version, provisioning, disks, folders and addresses "
                     + "have to be options of docker-machine create")
         }
         if machine.role == .none {

@@ -6,11 +6,11 @@ enum LabKeys {
     ]
     static let settings = [
         "memory", "cpus", "disk", "driver", "engine", "labels", "availability", "role", "create", "disks", "folders", "networks",
-        "provision",
+        "provision", "system", "userData",
     ]
     static let machine = settings + ["group", "ip"]
     static let set = settings.filter { $0 != "role" } + ["group", "count", "names", "first"]
-    static let engine = ["labels", "options", "insecureRegistries", "registryMirrors", "env", "version"]
+    static let engine = ["labels", "options", "insecureRegistries", "registryMirrors", "env", "version", "installURL"]
     static let provision = ["packages", "files", "run"]
     static let card = ["subnet", "mtu", "ip"]
     static let step =

@@ -17,6 +17,11 @@ struct MachineSettings {
     var insecureRegistries: [String]?
     var registryMirrors: [String]?
     var engineVersion: EngineSource?
+    var installURL: String?
+    /// True if there is a mapping `engine`.
+    var namesEngine = false
+    var system: SystemSource?
+    var userData: UserData?
     var address: String?
     var disks: [Int]?
     var cards: [NetworkCard]?
@@ -48,12 +53,15 @@ struct MachineSettings {
         }
         cards = reader.entries("networks")?.compactMap { Self.readCard($0, reader.findings) }
         folders = reader.parsedEntries("folders", PathPair.init)
+        system = reader.parsed("system", SystemSource.init)
+        userData = reader.string("userData").map(UserData.init)
         if let provision = reader.mapping("provision", "\"provision\" of \(reader.what)", keys: LabKeys.provision) {
             packages = provision.parsedEntries("packages", Customization.packages)?.flatMap(\.self)
             files = provision.parsedEntries("files", PathPair.init)
             scripts = provision.strings("run")
         }
         guard let engine = reader.mapping("engine", "\"engine\" of \(reader.what)", keys: LabKeys.engine) else { return }
+        (namesEngine, installURL) = (true, engine.string("installURL"))
         engineLabels = engine.stringMap("labels") ?? [:]
         engineEnv = engine.stringMap("env") ?? [:]
         engineOptions = engine.strings("options")
@@ -89,6 +97,10 @@ struct MachineSettings {
         if let insecureRegistries { machine.request.engine.insecureRegistries = insecureRegistries }
         if let registryMirrors { machine.request.engine.registryMirrors = registryMirrors }
         if let engineVersion { machine.request.customization.engine = engineVersion }
+        if let installURL { machine.request.engine.installURL = installURL }
+        if namesEngine { machine.asksForEngine = true }
+        if let system { machine.request.system = system }
+        if let userData { machine.request.userData = userData }
         if let address { machine.request.address = address }
         if let disks { machine.request.disksMB = disks }
         if let cards { machine.request.cards = cards }

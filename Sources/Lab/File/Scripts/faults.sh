@@ -16,13 +16,27 @@ fail() {
 
 is_container() { systemd-detect-virt --quiet --container; }
 
+is_cloud_image() { [[ ! -d /usr/lib/swarmlab ]]; }
+
+check_program() { # NAME
+    command -v "$1" >/dev/null || fail "this fault needs the program $1, which the system lacks; add its package to \"provision\""
+}
+
 check_disk() {
     ! is_container || fail 'a container shares the disk of its host; create the lab without --light'
+    if is_cloud_image; then
+        [[ -e /sys/fs/cgroup/cgroup.controllers ]] || fail 'this fault needs cgroup v2, which the system does not use'
+        for slice in system.slice user.slice; do systemctl set-property --runtime $slice IOAccounting=yes; done
+    fi
     [[ -r $DISK_NUMBERS && -e /sys/fs/cgroup/system.slice/io.max ]] || fail 'the machine has another disk than those of lab'
 }
 
 replace_table() { # NAME DEFINITION of nft, which may be empty
     printf '%s\n' "table inet $1" "delete table inet $1" "$2" | nft -f -
+}
+
+has_rules() { # TABLE
+    [[ $(nft list table inet "$1" 2>/dev/null) == *drop* ]]
 }
 
 # The kernel keeps 15 characters of a process's name.
@@ -33,7 +47,7 @@ check_process() { # NAME
 # Sends a signal to a unit's processes, or to those with this name.
 signal() { # SIGNAL NAME [main]
     if systemctl is-active --quiet "$2"; then
-        systemctl kill --kill-whom="${3:-all}" --signal="$1" "$2"
+        systemctl kill --kill-who="${3:-all}" --signal="$1" "$2"
     else
         pkill "-$1" -x -- "${2:0:15}" || :
     fi
@@ -71,6 +85,25 @@ apply_all() {
     return $status
 }
 
+# Records the faults that something else has undone. What is tested in a cloud image may flush the firewall, or set the clock.
+note_undone() {
+    local part value
+    for part in cut "${PARTS[@]}"; do
+        value=$(cat "$FOLDER/$part" 2>/dev/null) || continue
+        [[ -n $value && $value != changing ]] && declare -F "holds_$part" >/dev/null || continue
+        ("holds_$part" "$value") 2>>$FOLDER/undone || :
+    done
+}
+
+verify() { # active | ended
+    local undone
+    [[ $1 == ended || -e $FOLDER/program ]] || fail 'the machine has restarted, which ends its faults'
+    note_undone
+    undone=$(sort -u $FOLDER/undone 2>/dev/null) || :
+    rm -f $FOLDER/undone
+    [[ -z $undone ]] || fail "${undone//$'\n'/; }"
+}
+
 begin() {
     local now row end=0
     mv $FOLDER/new $FOLDER/program
@@ -98,6 +131,8 @@ main() {
     check) for need in "${@:2}"; do "check_${need%%:*}" "${need#*:}"; done ;;
     kill) signal KILL "$2" main ;;
     begin) begin ;;
-    continue) apply_all ;;
+    continue) ! is_cloud_image || note_undone; apply_all ;;
+    end-cut) note_undone; rm -f $FOLDER/cut ;;
+    verify) verify "$2" ;;
     esac
 }

@@ -6,6 +6,8 @@ set_disk() { # full
         bash "$FOLDER/program" call fill || fail 'the disk cannot be filled'
 }
 
+holds_disk() { systemctl is-active --quiet lab-fault-disk || fail 'something has ended the process that fills the disk'; }
+
 # Fills the disk until this process ends. The file has no name, so it disappears then, also after a power failure.
 fill() {
     exec 3<>/var/lib/lab-fault

@@ -4,6 +4,8 @@ set_sizes() { # TABLE
     replace_table lab_mtu "$1"
 }
 
+holds_sizes() { has_rules lab_mtu || fail 'something has removed the firewall rules of "mtu"'; }
+
 # Virtual cards pass many segments on as one packet, which would be too large even if each of them fits.
 set_segments() { # single
     local card segments=65535

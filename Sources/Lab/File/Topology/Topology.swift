@@ -15,6 +15,8 @@ public struct Topology: Sendable {
     public var isFaithful = false
     /// Replaces the versions of all engines.
     public var engine: EngineSource?
+    /// The system that replaces those of the lab file.
+    public private(set) var system: SystemSource?
     /// True for lessons of other platforms, whose readers are root.
     public var usesRoot = false
     /// The subnet of the machines; nil for the driver's default.
@@ -62,6 +64,38 @@ public struct Topology: Sendable {
         for case .fault(let fault) in steps.map(\.action) where fault.cutsPower && writes != nil { return true }
         return machines.contains { $0.request.conflictWithContainers != nil }
             || steps.contains { $0.action.conflictWithContainers != nil }
+    }
+
+    /// The reason why the machines cannot have the lab's orchestrator; nil if they can.
+    public var conflictWithSystems: String? {
+        guard orchestrator == .swarmd, let node = members.first(where: { $0.request.system != nil }) else { return nil }
+        return
+            "machine \"\(node.name)\" runs another system, and swarmd needs Swarmlab's guest image: use the orchestrator engine"
+    }
+
+    /// True if the swarm cannot have swarmd, or if no machine could run it.
+    package var prefersEngine: Bool {
+        members.contains { $0.request.system != nil } || !machines.isEmpty && machines.allSatisfy { $0.request.system != nil }
+    }
+
+    /// Gives this system to the machines that have one. If none has, all get it with Docker, except the file server.
+    ///
+    /// - Throws: ``LabError`` if that concerns no machine.
+    package mutating func replaceSystems(by system: SystemSource) throws {
+        let hasSystems = machines.contains { $0.request.system != nil }
+        let chosen = machines.indices.filter { index in
+            let machine = machines[index]
+            return hasSystems
+                ? machine.request.system != nil : machine.creation == .up && !machine.request.customization.isFileServer
+        }
+        guard !chosen.isEmpty else {
+            throw LabError("--system has no effect, because the steps create the machines: give it there")
+        }
+        for index in chosen {
+            machines[index].request.system = system
+            if !hasSystems { machines[index].asksForEngine = true }
+        }
+        self.system = system
     }
 
     /// The reason why the lab cannot be up several times, in instances; nil if it can.
@@ -150,7 +184,11 @@ public struct Topology: Sendable {
         request.resolvePaths(in: folder)
         request.avoidedAddresses = Set(machines.flatMap(\.request.fixedAddresses))
         request.cidr = network
-        request.orchestrator = orchestrator
+        request.orchestrator = request.system == nil ? orchestrator : .engine
+        request.hasEngine = request.system == nil || machine.role != .none || machine.asksForEngine
+        if request.system != nil, request.engine.installURL.isEmpty {
+            request.engine.installURL = ProcessInfo.processInfo.environment["MACHINE_DOCKER_INSTALL_URL"] ?? ""
+        }
         request.isLight = isLight
         request.isFaithful = isFaithful
         request.imageOrder = imageOrder

@@ -21,6 +21,10 @@ public struct TopologyMachine: Sendable {
     public var labels: [String: String] = [:]
     public var availability = Availability.active
     public var creation = Creation.up
+    /// The group whose settings the machine inherits.
+    public var group: String?
+    /// True installs Docker in a cloud image although the machine has no role.
+    var asksForEngine = false
     /// The line of the lab file that describes the machine.
     public var line = 1
 

@@ -10,7 +10,7 @@ enum CreateFlags {
 
     static let engine: [Flag] = [
         .string(
-            "engine-install-url", default: "https://get.docker.com", env: "MACHINE_DOCKER_INSTALL_URL",
+            "engine-install-url", default: CreateRequest.defaultInstallURL, env: "MACHINE_DOCKER_INSTALL_URL",
             usage: "Install script for hosts without Docker"),
         .strings("engine-opt", usage: "Engine option (flag=value)"),
         .strings("engine-insecure-registry", usage: "Registry to use without TLS"),
@@ -44,8 +44,9 @@ enum CreateFlags {
         .strings("extra-disk", usage: "Size of an additional disk, such as 10G. The first one is /dev/sdb"),
         .strings("extra-network", usage: "Additional network interface, starting at eth1: SUBNET[,mtu=N][,ip=ADDRESS]"),
         .bool("file-server", usage: "Export /srv/nfs to the other machines with NFS"),
+        .bool("no-engine", usage: "Do not install Docker in the machine of --system"),
         .strings("provision-file", usage: "File or directory to copy into the machine (HOST:GUEST)"),
-        .strings("provision-package", usage: "Debian package to install"),
+        .strings("provision-package", usage: "Package to install, with apt or dnf"),
         .strings(
             "provision-script",
             usage:
@@ -53,6 +54,8 @@ enum CreateFlags {
         .strings(
             "share", usage: "Directory of the host that the machine can read and write (HOST:GUEST), or only read (HOST:GUEST:ro)"
         ),
+        .string("system", usage: "Operating system in place of Swarmlab's guest image: \(SystemSource.choices)"),
+        .string("user-data", usage: "File with user data for cloud-init in the machine of --system"),
     ]
 
     static let orchestratorUsage = "Orchestrator of the swarm: swarmd or engine (Docker's Swarm mode)"

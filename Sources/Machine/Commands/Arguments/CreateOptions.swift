@@ -74,7 +74,11 @@ struct CreateOptions: Sendable {
     ) -> [String] {
         var reasons: [(flag: String, why: String)] = []
         if kind == .libvirt {
-            if flags.isSet("engine-install-url") {
+            if !request.hasEngine {
+                let given = CreateFlags.engine.map(\.name).filter { flags.source(of: $0) == .commandLine }
+                reasons += given.map { ($0, "the machine gets no engine") }
+            }
+            if flags.isSet("engine-install-url"), request.system == nil {
                 reasons.append(("engine-install-url", "the machine has an engine, and --engine-version chooses its version"))
             }
             for (role, part) in [(DriverFlag.Role.disk, "disk"), (.cpus, "processors")] where request.isContainer {

@@ -4,7 +4,7 @@ import GoTemplate
 import MachineModel
 
 extension CreateRequest {
-    /// Reads the flags that make a machine like a server: software, disks, networks and folders.
+    /// Reads the flags that make a machine like a server: system, software, disks, networks and folders.
     mutating func readCustomization(_ flags: ParsedFlags) throws(UsageError) {
         do {
             // The variable is for machines that this program creates.
@@ -20,6 +20,10 @@ extension CreateRequest {
             cards = try flags.strings("extra-network").map(NetworkCard.init)
             folders = try flags.strings("share").map(PathPair.init)
             try Self.requireSharing(folders)
+            if flags.isSet("system") { system = try SystemSource(flags.string("system")) }
+            if flags.isSet("user-data") { userData = .file(flags.string("user-data")) }
+            hasEngine = !flags.bool("no-engine")
+            if system != nil, flags.source(of: "orchestrator") != .commandLine { orchestrator = .engine }
         } catch {
             throw .configuration("\(error)")
         }

@@ -24,7 +24,7 @@ enum CreateCommand {
                     let isPrefixed = line.hasPrefix("(\(request.name)) ")
                     log(requests.count > 1 && !isPrefixed ? "(\(request.name)) \(line)" : line)
                 }
-                log(hint(request.name, session))
+                log(request.hasEngine ? hint(request.name, session) : "To log in, run: \(session.program) ssh \(request.name)")
             }
         }
         try Task.checkCancellation()

@@ -19,6 +19,10 @@ enum ImageCommands {
                 description: "Argument is a value of --engine-version. The archive also works on an offline host.",
                 argumentsUsage: "version", run: engine),
             Verb(
+                "system", usage: "Fetch a cloud image in advance, and print the path of its disk",
+                description: "Argument is a value of --system. The disk also works on an offline host.", argumentsUsage: "system",
+                run: system),
+            Verb(
                 "unpack", usage: "Unpack the files of a guest image and print their folder",
                 description:
                     "Containers (create --light) use these files. Argument is the digest of an image; default is the current one.",
@@ -64,6 +68,15 @@ enum ImageCommands {
         } else {
             Terminal.error("The guest image contains Docker \(source).")
         }
+        return 0
+    }
+
+    static func system(_ session: Session) async throws -> Int32 {
+        guard session.names.count == 1 else {
+            throw UsageError(output: session.invocation.help, message: "Error: Expected one system as an argument")
+        }
+        let source = try SystemSource(session.names[0]).resolved(in: URL(filePath: FileManager.default.currentDirectoryPath))
+        Terminal.out(try await SystemCache(store: session.machines.store).image(for: source, log: Terminal.error).disk.path)
         return 0
     }
 
@@ -113,6 +126,8 @@ enum ImageCommands {
                 try await session.machines.removeTemplate(row.digest, log: Terminal.out)
             } else if row.isLayer {
                 try await session.machines.removeCustomLayer(row.digest)
+            } else if row.kind == ImageListing.systemKind {
+                try await session.machines.removeSystemImage(row.digest)
             } else if row.isSwarmd {
                 try await session.machines.removeOrchestratorDisk(row.digest)
             } else {

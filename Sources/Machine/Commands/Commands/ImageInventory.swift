@@ -1,3 +1,4 @@
+import MachineCore
 import MachineHost
 import MachineModel
 
@@ -15,11 +16,17 @@ struct ImageInventory: Sendable {
     /// Lists the image cache and libvirt's templates. Images are listed even if libvirt cannot be reached.
     init(_ session: Session) async throws {
         let machines = session.machines.all().compactMap { try? $0.machine.get() }
-        let images = try ImageCache(store: session.machines.store).entries().map { entry in
+        var images = try ImageCache(store: session.machines.store).entries().map { entry in
             ImageListing(
                 kind: entry.kind.rawValue, digest: entry.digest, size: entry.size,
                 users: entry.kind == .node ? machines.filter { $0.configuration.driver.image == entry.digest }.map(\.name) : [],
                 created: entry.created, isCurrent: entry.isCurrent, path: entry.folder.path, contents: entry.contents)
+        }
+        images += SystemCache(store: session.machines.store).images().map { image in
+            ImageListing(
+                kind: ImageListing.systemKind, digest: image.digest, size: image.size,
+                users: machines.filter { $0.configuration.driver.image == image.digest }.map(\.name), created: image.created,
+                path: image.disk.path, image: String(image.source.prefix { $0 != "#" }).printableLine)
         }
         do {
             let templates = try await session.machines.templates().map { template in

@@ -76,6 +76,7 @@ enum ListCommand {
         var row = MachineListing(
             name: machine.name, driverName: driver, state: answer.state, url: answer.url, dockerVersion: answer.version,
             error: answer.error, engineLabels: labels, dockerHost: dockerHost, responseTime: clock.now - start)
+        if !machine.hasEngine { row.dockerVersion = "None" }
         row.setSwarm(machine.configuration.options.swarm, master: master, dockerHost: dockerHost)
         return row
     }
@@ -96,9 +97,10 @@ enum ListCommand {
             status.error = machine.notice
             return status
         }
+        status.error = SharedFolders(machine).problem
+        guard machine.hasEngine else { return status }
         do {
             status.url = try await machine.url()
-            status.error = SharedFolders(machine).problem
             if queriesEngine { status.version = try await machine.engineVersion(timeout: timeout) }
         } catch { status.error = "Unable to query docker version: \(error)" }
         return status

@@ -5,7 +5,7 @@ import MachineModel
 
 /// A row of `image ls`: an image, a template, a custom layer or a swarmd disk.
 struct ImageListing: Sendable, Equatable {
-    /// `node`, `containers`, `template`, `layer` or `swarmd`.
+    /// `node`, `containers`, `system`, `template`, `layer` or `swarmd`.
     var kind: String
     var digest: String
     /// Bytes on disk.
@@ -29,6 +29,8 @@ struct ImageListing: Sendable, Equatable {
     /// The digest of the swarmd disk in a template.
     var swarmd: String?
 
+    /// A cloud image.
+    static let systemKind = "system"
     static let templateKind = "template"
     static let layerKind = "layer"
     /// A disk that installs swarmd in machines.

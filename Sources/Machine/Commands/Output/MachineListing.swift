@@ -21,7 +21,7 @@ public struct MachineListing: Sendable, Equatable {
     private var swarmOptions = SwarmOptions()
     /// Each label is `key=value`.
     public var engineLabels: [String]
-    /// `v26.1.5`; `Unknown` if the engine was not queried or did not answer; empty after a timeout.
+    /// `v26.1.5`; `Unknown` if the engine was not queried or did not answer; `None` without an engine; empty after a timeout.
     public var dockerVersion: String
     /// A single line.
     public var error: String

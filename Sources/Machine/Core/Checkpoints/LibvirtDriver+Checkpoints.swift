@@ -206,15 +206,16 @@ extension LibvirtDriver {
     }
 
     /// Gives a resumed guest new random numbers and the time.
-    func refreshGuest() async throws {
+    func refreshGuest(log: Log) async throws {
+        guard configuration.system == nil else { return try await refreshSystem(log: log) }
         let shell = AgentShell(domain: try await requireDomain())
         try await shell.waitUntilReady(timeout: timeout)
         try await GuestRefresh(shell: shell, timeout: timeout)()
     }
 
-    /// Prepares a running guest for ``refreshGuest()`` after its memory is restored. It also works without.
+    /// Prepares a running guest for ``refreshGuest(log:)`` after its memory is restored. It also works without.
     func prepareRefresh() async {
-        guard let domain = try? await requireDomain() else { return }
+        guard configuration.system == nil, let domain = try? await requireDomain() else { return }
         try? await GuestRefresh(shell: AgentShell(domain: domain), timeout: .seconds(20)).prepare()
     }
 

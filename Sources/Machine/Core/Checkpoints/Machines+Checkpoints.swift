@@ -23,7 +23,7 @@ extension Machines {
         } catch {
             // Wake the machines that are suspended already: all of them suspend, or none.
             try? await each(drivers) { try $0.wakePaused($1) }
-            try? await resumeAll(drivers)
+            try? await resumeAll(drivers, log: log)
             throw error
         }
         for name in names { log("Machine \"\(name)\" was suspended.") }
@@ -40,7 +40,7 @@ extension Machines {
             log("Resuming \"\(driver.name)\"...")
             try driver.wakePaused(connection)
         }
-        try await resumeAll(drivers) { try await waitUntilUsable($0, log: log) }
+        try await resumeAll(drivers, log: log) { try await waitUntilUsable($0, log: log) }
         for name in names { log("Machine \"\(name)\" was resumed.") }
     }
 
@@ -75,17 +75,17 @@ extension Machines {
             await prepareRefresh(running)
             try await each(stopped) { try $0.checkpointStopped(checkpoint, $1) }
             if running.allSatisfy({ TemplateBuilder.isPossible(uri: $0.host.uri) }) {
-                try await LiveCheckpoint(name: checkpoint, machines: running).create { try await resumeAll(running) }
+                try await LiveCheckpoint(name: checkpoint, machines: running).create { try await resumeAll(running, log: log) }
             } else {
                 // QEMU on another host cannot write to a pipe of this one.
                 try await pauseAll(running)
                 try await each(running) { try $0.snapshot(as: checkpoint, $1) }
-                try await resumeAll(running)
+                try await resumeAll(running, log: log)
             }
         } catch {
             await Task {
                 try? await each(drivers) { try $0.removeCheckpoint(checkpoint, $1) }
-                try? await resumeAll(running)
+                try? await resumeAll(running, log: log)
             }.value
             throw error
         }
@@ -110,7 +110,9 @@ extension Machines {
         }
         var running: [LibvirtDriver] = []
         for driver in drivers where try await driver.state() != .stopped { running.append(driver) }
-        try await resumeAll(running) { try await waitUntilUsable($0, awaitsEngine: !unresponsive.contains($0.name), log: log) }
+        try await resumeAll(running, log: log) {
+            try await waitUntilUsable($0, awaitsEngine: !unresponsive.contains($0.name), log: log)
+        }
     }
 
     /// Removes a checkpoint from all machines that have it.
@@ -173,11 +175,12 @@ extension Machines {
     ///
     /// - Parameter proceed: called for each machine as soon as it has both.
     private func resumeAll(
-        _ drivers: [LibvirtDriver], proceed: @escaping @Sendable (LibvirtDriver) async throws -> Void = { _ in }
+        _ drivers: [LibvirtDriver], log: @escaping Log,
+        proceed: @escaping @Sendable (LibvirtDriver) async throws -> Void = { _ in }
     ) async throws {
         try await each(drivers) { try $0.resume($1) }
         try await mapConcurrently(drivers) { driver in
-            try await driver.refreshGuest()
+            try await driver.refreshGuest(log: log)
             try await proceed(driver)
         }
     }

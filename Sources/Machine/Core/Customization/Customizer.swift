@@ -11,6 +11,7 @@ struct Customizer: Sendable {
     private static let timeout = Duration.seconds(3600)
 
     private var shell: SSHShell { SSHShell(client: machine.ssh) }
+    private var isGuestImage: Bool { machine.configuration.driver.system == nil }
 
     /// Changes to another engine, and returns its version.
     ///
@@ -33,17 +34,43 @@ struct Customizer: Sendable {
         return String(version.trimmingCharacters(in: .whitespacesAndNewlines).prefix(80)).printable
     }
 
-    /// Copies the files, installs the packages, and runs the scripts. Files come first, because they may configure apt.
-    func provision(_ customization: Customization) async throws {
+    /// Installs Docker in a cloud image, unless it has an engine.
+    func installEngine(withScriptAt url: String) async throws {
+        log("Installing Docker with \(url)...")
+        try await run(
+            ShellScript(PackageResources.install_engine_sh).text, [url, machine.configuration.driver.sshUser],
+            doing: "installing Docker")
+    }
+
+    /// Lets this computer and other nodes through the firewall of a cloud image.
+    func openPorts() async throws {
+        try await shell.check(
+            ShellScript(PackageResources.open_ports_sh).text, doing: "opening the ports of Docker", timeout: Self.timeout)
+    }
+
+    /// Installs the programs that shared folders need in a cloud image.
+    func installSSHFS() async throws {
+        log("Installing sshfs and socat, for the shared folders...")
+        try await run(
+            ShellScript([PackageResources.install_packages_sh, PackageResources.install_sshfs_sh]).text,
+            doing: "installing sshfs and socat")
+    }
+
+    /// Copies the files. They come before any software, because they may configure apt.
+    func copyFiles(of customization: Customization) async throws {
         for pair in customization.files {
             log("Copying \(pair.host) to \(pair.guest)...")
             try await copy(pair)
         }
-        if !customization.scripts.isEmpty, customization.files.contains(where: Self.configuresEngine) {
+        if isGuestImage, !customization.scripts.isEmpty, customization.files.contains(where: Self.configuresEngine) {
             log("Restarting the engine with these files...")
             try await run(
                 ShellScript(PackageResources.restart_engine_sh).text, doing: "starting the engine with the provisioned files")
         }
+    }
+
+    /// Installs the packages, and runs the scripts.
+    func install(_ customization: Customization) async throws {
         if !customization.packages.isEmpty {
             log("Installing \(customization.packages.joined(separator: ", "))...")
             try await run(
@@ -60,11 +87,13 @@ struct Customizer: Sendable {
     func complete(_ request: CreateRequest) async throws {
         for pair in request.customization.files {
             guard let folder = request.folders.first(where: { pair.isInside($0.guest) }) else { continue }
-            log("Warning: the shared folder at \(folder.guest) hides the copy of \(pair.host). Put that file into \(folder.host).")
+            log(
+                "Warning: the shared folder at \(folder.guest) hides the copy of \(pair.host). Put that file into \(folder.host)."
+            )
         }
         // A start empties these folders.
         for pair in request.customization.files where pair.isInside("/tmp") || pair.isInside("/run") { try await copy(pair) }
-        if !request.sharedCustomization.isEmpty, let gateway = try await machine.driver.gateway() {
+        if isGuestImage, !request.sharedCustomization.isEmpty, let gateway = try await machine.driver.gateway() {
             try await shell.check(ProvisioningScript.program([ProvisioningScript.putResolver(gateway)]), doing: "provisioning")
         }
         guard !request.ownScripts.isEmpty else { return }
@@ -103,18 +132,21 @@ struct Customizer: Sendable {
 
     /// Removes the machine's identity, and starts its shutdown.
     ///
+    /// - Parameter hasEngine: false if machines of the layer have no engine that this program manages.
     /// - Returns: the settings in `daemon.json` that are not the machine's own.
-    func seal() async throws -> String {
+    func seal(hasEngine: Bool) async throws -> String {
         let provisioner = Provisioner(machine: machine, log: log)
         let settings = try DaemonFile(await provisioner.readSettings().daemon).replacing(provisioner.formerLists, with: [:])
         let key = try String(contentsOf: machine.folder.appending(path: "id_rsa.pub"), encoding: .utf8)
         let arguments = [
             machine.configuration.driver.sshUser, key.trimmingCharacters(in: .whitespacesAndNewlines),
             machine.configuration.driver.ipAddress, Data(settings.utf8).base64EncodedString(),
-            try await machine.driver.gateway() ?? "",
         ]
-        try await shell.check(
-            ShellScript(PackageResources.seal_layer_sh).text(with: arguments), doing: "provisioning", timeout: Self.timeout)
+        let script =
+            isGuestImage
+            ? ShellScript(PackageResources.seal_layer_sh).text(with: arguments + [try await machine.driver.gateway() ?? ""])
+            : ShellScript(PackageResources.seal_system_sh).text(with: arguments + [hasEngine ? "engine" : ""])
+        try await shell.check(script, doing: "provisioning", timeout: Self.timeout)
         return settings
     }
 
@@ -148,9 +180,9 @@ extension Machine {
     /// - Throws: `MachineError.failed` if that engine cannot be had or does not start. The former one runs then.
     @discardableResult
     public func changeEngine(to source: EngineSource, log: @escaping Log) async throws -> String {
-        guard driver.managesLogin else {
-            throw MachineError.failed(
-                "\"\(name)\" is an existing host, whose engine comes from its own packages: install the version there")
+        guard driver.managesLogin, configuration.driver.system == nil else {
+            let kind = driver.managesLogin ? "runs a cloud image" : "is an existing host"
+            throw MachineError.failed("\"\(name)\" \(kind), whose engine comes from its own packages: install the version there")
         }
         try await requireRunning()
         let archive = try await EngineCache(store: store).archive(for: source, log: log)

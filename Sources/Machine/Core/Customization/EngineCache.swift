@@ -1,5 +1,3 @@
-import Crypto
-import DockerAPI
 import Foundation
 import MachineHost
 import MachineModel
@@ -36,7 +34,8 @@ public struct EngineCache: Sendable {
         try? FileManager.default.removeItem(at: work)
         try MachineStore.makeFolder(work)
         defer { try? FileManager.default.removeItem(at: work) }
-        var fetch = Command("bash", ["-c", ShellScript(PackageResources.fetch_engine_sh).text, "bash"] + arguments)
+        let script = ShellScript([PackageResources.download_sh, PackageResources.fetch_engine_sh])
+        var fetch = Command("bash", ["-c", script.text, "bash"] + arguments)
         fetch.directory = work
         let result = try await fetch.run()
         guard result.succeeded else {
@@ -74,17 +73,10 @@ public struct EngineCache: Sendable {
         }
     }
 
-    /// Changes whenever a file, or a file in a folder, does. Reading the content would take longer than creating a machine.
     private static func fingerprint(of path: String) throws -> String {
         guard FileManager.default.fileExists(atPath: path) else {
             throw MachineError.failed("there is no engine at \(path): give a version such as 28, or the path of Docker's archive")
         }
-        let files = [path] + ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).sorted().map { "\(path)/\($0)" }
-        let lines = files.map { file in
-            var status = stat()
-            stat(file, &status)
-            return "\(file) \(status.st_size) \(status.st_ctim.tv_sec).\(status.st_ctim.tv_nsec)"
-        }
-        return SHA256.hash(data: Data(lines.joined(separator: "\n").utf8)).prefix(12).hexadecimal
+        return FileDigests.fingerprint(of: path)
     }
 }

@@ -62,30 +62,38 @@ struct DiskPool: Sendable {
     }
 
     /// Copies a guest image into the pool unless it is already there.
+    func ensureBase(_ image: GuestImage, progress: (String) -> Void) throws -> BaseImage {
+        let paths = try ensureBase(
+            image.digest, files: [("qcow2", image.disk), ("kernel", image.kernel), ("initrd", image.initrd)]
+        ) {
+            progress("Copying guest image \(image.digest) into libvirt's storage pool...")
+        }
+        return BaseImage(disk: paths[0], kernel: paths[1], initrd: paths[2], commandLine: image.commandLine)
+    }
+
+    /// Copies the files of an image into the pool unless they are already there, and returns their paths.
     ///
     /// A marker volume is written last, so that an interrupted upload is recognised and repeated.
-    func ensureBase(_ image: GuestImage, progress: (String) -> Void) throws -> BaseImage {
-        let prefix = Self.basePrefix(image.digest)
-        let names = [prefix + ".qcow2", prefix + ".kernel", prefix + ".initrd"]
+    func ensureBase(_ digest: String, files: [(suffix: String, file: URL)], willCopy: () -> Void) throws -> [String] {
+        let prefix = Self.basePrefix(digest)
+        let names = files.map { "\(prefix).\($0.suffix)" }
         let marker = prefix + ".complete"
         if try pool.volume(named: marker) == nil {
-            progress("Copying guest image \(image.digest) into libvirt's storage pool...")
-            let files = [image.disk, image.kernel, image.initrd]
-            let needed = try files.reduce(UInt64(0)) { try $0 + Self.size(of: $1) }
+            willCopy()
+            let needed = try files.reduce(UInt64(0)) { try $0 + Self.size(of: $1.file) }
             try checkRoom(needed)
-            for (name, file) in zip(names, files) {
+            for (name, file) in zip(names, files.map(\.file)) {
                 try pool.upload(file, as: name, format: name.hasSuffix(".qcow2") ? "qcow2" : "raw", mode: "0644")
             }
             _ = try pool.createVolume(xml: Self.xml(name: marker, bytes: 1, format: "raw", mode: "0644"))
             try Self.refresh(pool)
         }
-        let paths = try names.map { name in
+        return try names.map { name in
             guard let volume = try pool.volume(named: name) else {
                 throw MachineError.failed("\(name) is missing from the storage pool \"\(Self.name)\": try again")
             }
             return try volume.path
         }
-        return BaseImage(disk: paths[0], kernel: paths[1], initrd: paths[2], commandLine: image.commandLine)
     }
 
     /// Removes a guest image from the pool, with its unused templates and layers.
@@ -106,16 +114,17 @@ struct DiskPool: Sendable {
         }
     }
 
-    /// Creates a machine's disk: a copy-on-write layer on top of another disk, of the same size.
+    /// Creates a machine's disk: a copy-on-write layer on top of another disk, of at least the same size.
     ///
     /// - Parameter below: path of a base image or of a template's disk.
-    func createDisk(machine: String, upon below: String) throws -> String {
+    func createDisk(machine: String, upon below: String, minimumBytes: UInt64 = 0) throws -> String {
         let name = Self.diskName(machine)
         try pool.volume(named: name)?.delete()
         // A guest's file system breaks if the host's disk fills up, so leave room for some writes.
         try checkRoom(1 << 30)
         let volume = try pool.createVolume(
-            xml: Self.xml(name: name, bytes: try capacity(of: below), format: "qcow2", backing: below, mode: "0600"))
+            xml: Self.xml(
+                name: name, bytes: max(minimumBytes, try capacity(of: below)), format: "qcow2", backing: below, mode: "0600"))
         return try volume.path
     }
 
@@ -126,6 +135,16 @@ struct DiskPool: Sendable {
             let xml = Self.xml(name: Self.diskName(disk.name), bytes: UInt64(size) << 20, format: "qcow2", mode: "0600")
             return try pool.createVolume(xml: xml).path
         }
+    }
+
+    /// Uploads a machine's disk for cloud-init. It is removed with the further disks.
+    func addSeed(_ file: URL, of machine: String) throws { try pool.upload(file, as: Self.seedName(machine), mode: "0600") }
+
+    /// The path of a machine's disk for cloud-init.
+    func seed(of machine: String) throws -> String {
+        if let volume = try pool.volume(named: Self.seedName(machine)) { return try volume.path }
+        throw MachineError.failed(
+            "\(Self.seedName(machine)) is missing from the storage pool \"\(Self.name)\": create the machine again")
     }
 
     /// Capacity of a base image's disk, in bytes.
@@ -236,6 +255,7 @@ struct DiskPool: Sendable {
 
     private static func basePrefix(_ digest: String) -> String { "base-\(digest)" }
     private static func consoleName(_ machine: String) -> String { "\(machine).console" }
+    private static func seedName(_ machine: String) -> String { "\(machine)+seed.iso" }
     private static func diskName(_ machine: String) -> String { "\(machine).qcow2" }
 
     private static func folder(_ connection: Connection) throws -> String {

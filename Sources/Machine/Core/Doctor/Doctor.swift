@@ -127,6 +127,7 @@ public struct Doctor: Sendable {
         Tool(name: "docker", package: "docker.io", fedora: "docker-cli", purpose: "talk to the engines", isRequired: false),
         Tool(name: "virsh", package: "libvirt-clients", fedora: "libvirt-client", purpose: "show consoles", isRequired: false),
         Tool(name: "qemu-img", package: "qemu-utils", fedora: "qemu-img", purpose: "build and unpack images", isRequired: false),
+        Tool(name: "xorriso", package: "xorriso", purpose: "start cloud images", isRequired: false),
         Tool(name: "skopeo", package: "skopeo", purpose: "load and build container images", isRequired: false),
     ]
 

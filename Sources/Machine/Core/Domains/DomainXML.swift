@@ -13,7 +13,8 @@ struct DomainXML: Sendable {
     var cpus: Int
     var hardwareAcceleration: Bool
     var architecture = Architecture.host
-    var base: DiskPool.BaseImage
+    /// The kernel that QEMU starts; nil boots from the disk.
+    var base: DiskPool.BaseImage?
     var disk: String
     /// The disk with swarmd, if the machine runs it.
     var swarmd: SwarmdVolume?
@@ -33,6 +34,10 @@ struct DomainXML: Sendable {
     /// The paths of further disks.
     var disks: [String] = []
     var cards: [Card] = []
+    /// The path of the disk for cloud-init.
+    var seed: String?
+    /// True if this QEMU emulates `cmpxchg16b` correctly.
+    var hasCorrectSwap = false
 
     /// A further network card.
     struct Card: Sendable {
@@ -53,16 +58,16 @@ struct DomainXML: Sendable {
     /// memory ends a block of translated code. `pku` adds work to task switches, and `la57` a level to page tables.
     private static let slowFeatures = ["erms", "la57", "pku", "smap"]
 
-    /// Every feature that QEMU can emulate, except slow ones and `cmpxchg16b`: QEMU before 8.0 leaves flags other than ZF undefined
-    /// after it, which crashes guest kernels at random.
+    /// Every feature that QEMU can emulate, except slow ones.
     ///
-    /// Machines with swarmd keep the instruction, because Swift's runtime requires it. Their kernel command line prevents the
-    /// kernel from using it. The remaining risk is small: an interrupt would have to hit the instruction that follows a failed
-    /// swap in swarmd.
+    /// QEMU before 8.0 leaves flags other than ZF undefined after `cmpxchg16b`, which crashes guest kernels at random. But Swift's runtime
+    /// and programs for x86-64-v2 require the instruction. So a machine keeps it if its kernel is told not to use it. The remaining risk is
+    /// small: an interrupt would have to hit the instruction that follows a failed swap in such a program.
     private var emulatedProcessor: String {
         // Newer ARM models sign pointers, which is slow to emulate.
         if architecture == .arm { return "<cpu mode='custom'><model>cortex-a72</model></cpu>" }
-        let disabled = Self.slowFeatures + (swarmd == nil ? ["cx16"] : [])
+        let hasSwap = swarmd != nil || base.map { $0.commandLine.contains("clearcpuid=cx16") } ?? hasCorrectSwap
+        let disabled = Self.slowFeatures + (hasSwap ? [] : ["cx16"])
         return "<cpu mode='maximum'>\(disabled.map { "<feature policy='disable' name='\($0)'/>" }.joined())</cpu>"
     }
 
@@ -105,9 +110,7 @@ struct DomainXML: Sendable {
           <vcpu>\(cpus)</vcpu>
           <os>
             <type arch='\(architecture.rawValue)' machine='\(architecture.board)'>hvm</type>
-            <kernel>\(XMLText.escape(base.kernel))</kernel>
-            <initrd>\(XMLText.escape(base.initrd))</initrd>
-            <cmdline>\(XMLText.escape(kernelCommandLine))</cmdline>
+            \(base.map(directBoot) ?? "<boot dev='hd'/>")
           </os>
           <features>\(Self.firmware(architecture))\(hardwareAcceleration ? "" : Self.translation)</features>
           \(hardwareAcceleration ? "<cpu mode='host-passthrough'/>" : emulatedProcessor)
@@ -120,7 +123,7 @@ struct DomainXML: Sendable {
               <driver name='qemu' type='qcow2' discard='unmap'/>
               <source file='\(XMLText.escape(disk))'/>
               <target dev='vda' bus='virtio'/>
-            </disk>\(swarmd.map { "\n    " + $0.device(target: "vdb") } ?? "")\(furtherDisks)
+            </disk>\(swarmd.map { "\n    " + $0.device(target: "vdb") } ?? "")\(furtherDisks)\(cloudDevices)
             \(interface)\(furtherCards)
             <serial type='pty'>
               \(consoleLog.map { "<log file='\(XMLText.escape($0))' append='off'/>" } ?? "")
@@ -138,9 +141,33 @@ struct DomainXML: Sendable {
         """
     }
 
+    private func directBoot(_ base: DiskPool.BaseImage) -> String {
+        """
+        <kernel>\(XMLText.escape(base.kernel))</kernel>
+            <initrd>\(XMLText.escape(base.initrd))</initrd>
+            <cmdline>\(XMLText.escape(base.commandLine + kernelParameters))</cmdline>
+        """
+    }
+
+    /// The seed is the last disk, so that further disks begin at `vdb` in the guest. The GRUB of Debian's images resets a machine that
+    /// has no display.
+    private var cloudDevices: String {
+        guard let seed else { return "" }
+        return """
+
+                <disk type='file' device='disk' snapshot='no'>
+                  <driver name='qemu' type='raw'/>
+                  <source file='\(XMLText.escape(seed))'/>
+                  <target dev='vdz' bus='virtio'/>
+                  <readonly/>
+                </disk>
+                <video><model type='vga'/></video>
+            """
+    }
+
     /// The guest waits at boot for the disk with this serial number. The first guest images know the parameter as `machine.injected`.
-    private var kernelCommandLine: String {
-        base.commandLine + (hardwareAcceleration ? "" : emulationParameters)
+    private var kernelParameters: String {
+        (hardwareAcceleration ? "" : emulationParameters)
             + (swarmd.map { " machine.swarmd=\($0.serial) machine.injected=\($0.serial)" } ?? "")
     }
 
@@ -301,4 +328,9 @@ extension DomainXML {
             return SwarmdAttachment(serial: serial, path: path, target: target)
         }
     }
+}
+
+extension Connection {
+    /// True from QEMU 8.0 on, which emulates `cmpxchg16b` correctly. Blocks.
+    var emulatesSwapCorrectly: Bool { get throws { try hypervisorVersion.major >= 8 } }
 }

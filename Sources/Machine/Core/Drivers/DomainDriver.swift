@@ -147,8 +147,9 @@ extension DomainDriver {
         }
     }
 
-    /// Gives the further cards of a new machine their addresses.
+    /// Gives the further cards of a new machine their addresses. In a cloud image, cloud-init has done so.
     func configureCards() async throws {
+        guard configuration.system == nil else { return }
         for (index, card) in (configuration.cards ?? []).enumerated() {
             let arguments = ["eth\(index + 1)", card.mac, "\(card.address ?? "")/\(card.subnet.prefix)", "\(card.mtu)"]
             try await shell().check(

@@ -14,11 +14,13 @@ struct LibvirtDriver: DomainDriver {
     var configuration: DriverConfiguration
     /// Timeout of a boot.
     var timeout = CreateRequest.defaultTimeout
+    /// The machine's folder, if it may be a staging folder.
+    var folder: URL?
 
     func start(log: @escaping Log) async throws {
         if (try? await state()) == .paused {
             try await host.perform { [self] in try resume($0) }
-            return try await refreshGuest()
+            return try await refreshGuest(log: log)
         }
         try await restoreNetwork()
         let known: Domain? = try await host.perform { [self] in try domain($0) }
@@ -28,8 +30,8 @@ struct LibvirtDriver: DomainDriver {
             try machine.start()
             return saved
         }
-        try await waitForAgent()
-        if saved { try await refreshGuest() }
+        if saved { return try await refreshGuest(log: log) }
+        if configuration.system == nil { try await waitForAgent() } else { try await waitForLogin(log: log) }
     }
 
     func stop(log: @escaping Log) async throws {
@@ -50,7 +52,10 @@ struct LibvirtDriver: DomainDriver {
         }
     }
 
-    func shell() async throws -> any GuestShell { AgentShell(domain: try await requireDomain()) }
+    func shell() async throws -> any GuestShell {
+        if configuration.system != nil { return SSHShell(client: ssh) }
+        return AgentShell(domain: try await requireDomain())
+    }
 
     func resize(memoryMiB: Int?, cpus: Int?) async throws -> DriverConfiguration? {
         var resized = self
@@ -65,7 +70,9 @@ struct LibvirtDriver: DomainDriver {
     var disks: [MachineDisk] { MachineDisk.all(of: domainName, further: configuration.disks?.count ?? 0) }
 
     /// The domain XML that the machine's configuration describes. Blocks.
-    func domainXML(_ connection: Connection, base: DiskPool.BaseImage, hardwareAcceleration: Bool) throws -> DomainXML {
+    ///
+    /// - Parameter base: nil for a cloud image.
+    func domainXML(_ connection: Connection, base: DiskPool.BaseImage?, hardwareAcceleration: Bool) throws -> DomainXML {
         let pool = try DiskPool.ensure(connection)
         let paths = try disks.map { disk in
             if let path = try currentLayer(of: disk, connection, pool) { return path }
@@ -77,7 +84,8 @@ struct LibvirtDriver: DomainDriver {
             hardwareAcceleration: hardwareAcceleration, base: base, disk: paths[0], swarmd: try swarmdVolume(pool),
             network: networkName, mac: try requireMAC(), store: store.root.path, consoleLog: try pool.consoleLog(of: domainName),
             disks: Array(paths.dropFirst()),
-            cards: privateNetworks.map { .init(network: $0.name, mac: $0.card.mac, mtu: $0.card.mtu) })
+            cards: privateNetworks.map { .init(network: $0.name, mac: $0.card.mac, mtu: $0.card.mtu) },
+            seed: base == nil ? try pool.seed(of: domainName) : nil, hasCorrectSwap: try connection.emulatesSwapCorrectly)
     }
 
     /// Redefines the domain from the configuration and the cached result of the acceleration check. Takes effect at the machine's
@@ -87,7 +95,9 @@ struct LibvirtDriver: DomainDriver {
         guard let digest = configuration.image else {
             throw MachineError.failed("config.json of \"\(name)\" has no image")
         }
-        let base = try await resources.ensureBase(try ImageCache(store: store).image(digest: digest)) { _ in }
+        let base =
+            configuration.system == nil
+            ? try await resources.ensureBase(ImageCache(store: store).image(digest: digest)) { _ in } : nil
         var driver = self
         if configuration.orchestrator == .swarmd, configuration.swarmdDigest == nil {
             driver.configuration.swarmdDigest = try await resources.ensureSwarmdVolume(try SwarmdDisk.find(for: store)) { _ in }
@@ -283,11 +293,12 @@ extension LibvirtDriver {
 }
 
 extension LibvirtHost {
-    /// The last lines of a domain's serial console.
-    func consoleTail(of domain: String) async -> String? {
+    /// The last lines of a domain's serial console, without colours and other controls.
+    func consoleTail(of domain: String, lines count: Int = 20) async -> String? {
         // libvirt reads the log, because it belongs to root.
         guard let data = try? await perform({ try DiskPool.find($0)?.consoleTail(of: domain) }) else { return nil }
-        let lines = String(decoding: data, as: UTF8.self).split(whereSeparator: \.isNewline)
-        return lines.isEmpty ? nil : lines.suffix(20).joined(separator: "\n")
+        let lines = String(decoding: data, as: UTF8.self).split(whereSeparator: \.isNewline).suffix(count)
+        let plain = lines.map { $0.contains("\u{1B}") ? $0.replacing(#/\x1B(\[[0-?]*[ -/]*[@-~]|[A-Za-z78])/#, with: "") : $0 }
+        return lines.isEmpty ? nil : plain.joined(separator: "\n").printable
     }
 }

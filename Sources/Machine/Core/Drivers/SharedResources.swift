@@ -46,6 +46,19 @@ struct SharedResources: Sendable {
         }
     }
 
+    /// Copies a cloud image into the storage pool, and returns its path there, or that of a layer upon it.
+    func ensureBase(_ image: SystemCache.Image, layer: CustomLayer?, log: @escaping Log) async throws -> String {
+        let lock = try await FileLock.acquire(store.poolLock)
+        defer { withExtendedLifetime(lock) {} }
+        return try await host.perform { connection in
+            let pool = try DiskPool.ensure(connection, refreshed: true)
+            let paths = try pool.ensureBase(image.digest, files: [("qcow2", image.disk.resolvingSymlinksInPath())]) {
+                log("Copying cloud image \(image.digest) into libvirt's storage pool...")
+            }
+            return try layer.map(pool.path) ?? paths[0]
+        }
+    }
+
     func ensureSwarmdVolume(_ swarmdDisk: SwarmdDisk, log: @escaping Log) async throws -> SwarmdVolume {
         let lock = try await FileLock.acquire(store.poolLock)
         defer { withExtendedLifetime(lock) {} }

@@ -15,6 +15,17 @@ public struct Machine: Sendable {
 
     public var name: String { configuration.name }
 
+    /// False for a cloud image in which this program has installed no Docker.
+    public var hasEngine: Bool { configuration.driver.system?.hasEngine ?? true }
+
+    /// - Throws: `MachineError.failed` unless the machine ``hasEngine``.
+    func requireEngine() throws {
+        guard !hasEngine else { return }
+        throw MachineError.failed(
+            "\"\(name)\" was created without Docker. If you have installed it there, use it through \"\(Program.name) ssh \(name)\". "
+                + "Otherwise, create the machine again with a role, or without --no-engine")
+    }
+
     public func state() async throws -> MachineState { try await driver.state() }
 
     /// Explains why the machine cannot be controlled; nil for machines of this program.
@@ -40,6 +51,7 @@ public struct Machine: Sendable {
     ///
     /// - Throws: `MachineError.hostNotRunning`.
     public func url() async throws -> String {
+        try requireEngine()
         if let url = url(in: .stopped) { return url }
         return "tcp://\(try await address()):\(enginePort)"
     }
@@ -53,6 +65,7 @@ public struct Machine: Sendable {
 
     /// The engine's URL of a machine whose state is known; nil if it has none in this state.
     public func url(in state: MachineState) -> String? {
+        guard hasEngine else { return nil }
         if let url = configuration.driver.url, !url.isEmpty { return url }
         return address(in: state).map { "tcp://\($0):\(enginePort)" }
     }
@@ -105,6 +118,12 @@ public struct Machine: Sendable {
         }
         try await requireRunning()
         return command
+    }
+
+    /// The last lines of a virtual machine's serial console; nil if they cannot be read.
+    public func consoleTail() async -> String? {
+        guard let driver = driver as? LibvirtDriver else { return nil }
+        return await driver.host.consoleTail(of: driver.domainName, lines: 200)
     }
 
     func requireRunning() async throws {
@@ -198,13 +217,17 @@ extension Machine {
     private func waitUntilUsable(log: @escaping Log) async throws {
         log("Waiting for SSH to be available...")
         let provisioner = Provisioner(machine: self, log: log)
-        try await provisioner.waitForSSH()
+        // The driver has waited for the login of a cloud image, which may also have a firewall of its own.
+        let isGuestImage = configuration.driver.system == nil
+        if isGuestImage { try await provisioner.waitForSSH() }
         log("Detecting the provisioner...")
         try await provisioner.ensureRegistry()
         try await SharedFolders(self).startServer()
         // A firewall may have been switched on since the machine was created. The machine runs, so that is no error.
         let firewall = HostFirewall.current
-        if firewall.hasUFW || firewall.hasFirewalld, let obstacle = try? await NetworkProbe(machine: self).obstacle() {
+        if isGuestImage, firewall.hasUFW || firewall.hasFirewalld,
+            let obstacle = try? await NetworkProbe(machine: self).obstacle()
+        {
             log("Warning: \(obstacle.sentence)")
         }
         try await provisioner.waitForEngine()
@@ -242,6 +265,7 @@ extension Machine {
 
     /// Provisions everything except swarmd.
     private func configure(log: @escaping Log) async throws {
+        try requireEngine()
         try await requireRunning()
         // Some drivers do not support it.
         _ = try await driver.shell()

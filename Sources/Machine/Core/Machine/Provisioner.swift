@@ -61,7 +61,8 @@ struct Provisioner: Sendable {
         log("Setting Docker configuration on the remote daemon...")
         let script = ProvisioningScript(
             hostname: machine.name, address: machine.driver.managesLogin ? configuration.ipAddress : nil, login: try login(),
-            nameServer: gateway, authority: try text("ca.pem"), certificate: try text("server.pem"),
+            nameServer: configuration.system == nil ? gateway : nil, authority: try text("ca.pem"),
+            certificate: try text("server.pem"),
             key: try text("server-key.pem"), engine: engine, settings: present, formerLists: formerLists)
         do {
             try await shell.check(try script.text(), doing: "provisioning \"\(machine.name)\"", timeout: timeout)
@@ -141,7 +142,8 @@ struct Provisioner: Sendable {
     /// Returns false for the guest images of former releases. With the entry in `daemon.json`, their engine no longer starts if the user
     /// names an insecure registry in its arguments.
     private func takesInsecureMirror(at gateway: String) -> Bool {
-        formerLists["insecure-registries"]?.contains("\(gateway):\(configuration.registryPort)") == true
+        configuration.system != nil
+            || formerLists["insecure-registries"]?.contains("\(gateway):\(configuration.registryPort)") == true
             || (try? ImageCache(store: machine.store).currentGuestImage().digest) == configuration.image
     }
 
@@ -185,6 +187,7 @@ struct Provisioner: Sendable {
     ///
     /// - Parameter configuration: The engine's new configuration, if it may not have read it yet.
     func waitForEngine(toRead configuration: EngineConfiguration? = nil) async throws {
+        guard machine.hasEngine else { return }
         let endpoint = try await machine.endpoint()
         let client = try EngineClient(endpoint)
         let failure = "Unable to verify the Docker daemon is listening: "
@@ -256,7 +259,7 @@ struct Provisioner: Sendable {
     private func save(_ lists: DaemonFile.Lists) throws { try JSONEncoder().encode(lists).writePrivately(to: listsFile) }
 
     private func login() throws -> (user: String, publicKey: String)? {
-        guard machine.driver.managesLogin else { return nil }
+        guard machine.driver.managesLogin, configuration.system == nil else { return nil }
         return (configuration.sshUser, try text("id_rsa.pub"))
     }
 

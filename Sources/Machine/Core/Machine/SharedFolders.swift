@@ -14,7 +14,10 @@ public struct SharedFolders: Sendable {
 
     public init(_ machine: Machine) { self.machine = machine }
 
-    private static let helper = "/usr/lib/swarmlab/share-folder"
+    /// The path of `share-folder.sh`. Scripts recognize the guest image by the first folder.
+    private var helper: String {
+        machine.configuration.driver.system == nil ? "/usr/lib/swarmlab/share-folder" : "/usr/local/lib/swarmlab/share-folder"
+    }
 
     /// Mounts the folders in a new machine, now and before each start of its engine.
     func mount() async throws {
@@ -27,7 +30,8 @@ public struct SharedFolders: Sendable {
 
                 [Service]
                 Type=forking
-                ExecStart=\(Self.helper) mount \(number) \(path)\(folder.isReadOnly ? " ro" : "")
+                Environment=\(SystemdWord.quote("LOGIN=\(machine.configuration.driver.sshUser)"))
+                ExecStart=/bin/sh \(helper) mount \(number) \(path)\(folder.isReadOnly ? " ro" : "")
                 ExecStop=-/usr/bin/umount --lazy \(path)
                 Restart=on-failure
 
@@ -36,7 +40,9 @@ public struct SharedFolders: Sendable {
 
                 """
             let script = ProvisioningScript.program([
-                "[ -e \(Self.helper) ] || { echo 'this guest image is too old: leave --image out' >&2; exit 1; }",
+                "command -v sshfs >/dev/null || { echo 'this guest image is too old: leave --image out' >&2; exit 1; }",
+                "mkdir -p \(URL(filePath: helper).deletingLastPathComponent().path)",
+                ProvisioningScript.put(0o755, helper, "#!/bin/sh\n" + ShellScript(PackageResources.share_folder_sh).text),
                 ProvisioningScript.put(0o644, "/etc/systemd/system/\(name)", unit), "systemctl enable -q --no-reload \(name)",
                 "systemctl start \(name) || { journalctl -u \(name) -n 5 -o cat >&2; exit 1; }", "sync -f /etc",
             ])
@@ -123,7 +129,7 @@ public struct SharedFolders: Sendable {
     }
 
     private func serve(_ folder: PathPair, number: Int) async throws {
-        var command = try machine.ssh.command(["sudo -n \(Self.helper) attach \(number)"])
+        var command = try machine.ssh.command(["sudo -n \(helper) attach \(number)"])
         // A machine that reboots does not close its connections.
         command.arguments = ["-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=12"] + command.arguments
         // A machine that reboots is off for a moment.

@@ -15,11 +15,24 @@ struct LayerBuilder: Sendable {
 
     private var host: LibvirtHost { request.isContainer ? machines.containerHost : machines.host }
 
-    /// Returns the layer that the request needs; nil if the guest image is enough. Concurrent processes build it only once.
+    /// The script that installs Docker in a cloud image; nil if the machine has Docker already, or gets none.
+    private var installURL: String? {
+        guard request.system != nil, request.hasEngine else { return nil }
+        return request.engine.installURL.isEmpty ? CreateRequest.defaultInstallURL : request.engine.installURL
+    }
+
+    private var needsSSHFS: Bool { request.system != nil && !request.folders.isEmpty }
+
+    /// Returns the layer that the request needs; nil if the image is enough. Concurrent processes build it only once.
     func ensure() async throws -> CustomLayer? {
-        guard !request.sharedCustomization.isEmpty else { return nil }
+        guard !request.sharedCustomization.isEmpty || installURL != nil || needsSSHFS else { return nil }
         let content = try request.sharedCustomization.digest()
-        let image = try ImageCache(store: machines.store).guestImage(digest: request.image).digest
+        let image =
+            if let system = request.system {
+                try await machines.image(of: system, log: log).digest
+            } else {
+                try ImageCache(store: machines.store).guestImage(digest: request.image).digest
+            }
         var engine: URL?
         if let source = request.customization.engine {
             engine = try await EngineCache(store: machines.store).archive(for: source, log: log)
@@ -27,7 +40,7 @@ struct LayerBuilder: Sendable {
         // Options of the engine decide how it stores the images that a script pulls.
         let parts =
             [image, "\(request.isContainer)", content, engine?.lastPathComponent ?? "", request.engine.storageDriver]
-            + request.engine.arbitraryFlags
+            + request.engine.arbitraryFlags + (request.system == nil ? [] : [installURL ?? "", "\(needsSSHFS)", request.sshUser])
         let digest = SHA256.hash(data: Data(parts.joined(separator: "\0").utf8)).prefix(6).hexadecimal
         if let found = try await find(digest) { return found }
         let lock = try await FileLock.acquire(machines.store.templateLock(digest))
@@ -43,25 +56,32 @@ struct LayerBuilder: Sendable {
 
     private func build(_ digest: String, image: String, engine: URL?) async throws -> CustomLayer {
         log("Preparing layer \(digest) for machines with this software, once...")
-        let machine = try await machines.createDomain(temporaryRequest(hasOtherEngine: engine != nil), upon: nil) { _ in }
+        let machine = try await machines.createDomain(temporaryRequest(hasOtherEngine: engine != nil), upon: nil) { line in
+            // Only a cloud image takes long enough to need reports.
+            if request.system != nil, let own = line.wholeMatch(of: #/\(\S+\) (.*)/#) { log(String(own.1)) }
+        }
         guard let driver = machine.driver as? any DomainDriver else { preconditionFailure("the machine is a domain") }
         let customizer = Customizer(machine: machine, log: log)
         if let engine, let source = request.customization.engine {
             log("Installing Docker \(source)...")
             try await customizer.installEngine(engine, isNew: true)
-            var configuration = machine.configuration
-            configuration.options.engine = request.engine
-            let configured = machines.machine(configuration, driver: driver, folder: machine.folder)
-            try await configured.provision(with: Provisioner(machine: configured, log: { _ in }, removesOnFailure: true))
+            try await configureEngine(of: machine)
         }
         do {
-            try await customizer.provision(request.sharedCustomization)
+            try await customizer.copyFiles(of: request.sharedCustomization)
+            if needsSSHFS { try await customizer.installSSHFS() }
+            if let installURL {
+                try await customizer.installEngine(withScriptAt: installURL)
+                // Scripts pull their images through the cache.
+                if !request.sharedCustomization.scripts.isEmpty { try await configureEngine(of: machine) }
+            }
+            try await customizer.install(request.sharedCustomization)
             try await customizer.warnOfFilesHidden(by: request.folders)
         } catch MachineError.failed(let reason) {
             throw MachineError.failed(([reason] + missingParts).joined(separator: "\n"))
         }
         log("Saving the layer...")
-        let settings = try await customizer.seal()
+        let settings = try await customizer.seal(hasEngine: request.hasEngine)
         try await driver.waitUntilOff(driver.requireDomain())
         var layer = CustomLayer(digest: digest, image: image, isLight: request.isContainer, daemonFile: settings, created: Date())
         layer.size = try await driver.saveChanges(as: layer, work: machine.folder)
@@ -73,14 +93,28 @@ struct LayerBuilder: Sendable {
         return layer
     }
 
+    /// Gives the temporary machine's engine the options of the request.
+    private func configureEngine(of machine: Machine) async throws {
+        var configuration = machine.configuration
+        configuration.options.engine = request.engine
+        configuration.driver.system?.hasEngine = true
+        let configured = machines.machine(configuration, driver: machine.driver, folder: machine.folder)
+        if request.system != nil { try await Customizer(machine: configured, log: log).openPorts() }
+        try await configured.provision(with: Provisioner(machine: configured, log: { _ in }, removesOnFailure: true))
+    }
+
     /// Sentences about what the temporary machine lacks, which may be the cause of a failure.
     private var missingParts: [String] {
         let folder = request.folders.first.map {
             "Shared folders are mounted only for scripts that name one: add a line such as \"cd \($0.guest)\"."
         }
         let hasDevices = !request.disksMB.isEmpty || !request.cards.isEmpty
-        return [folder, hasDevices ? "Further disks and network cards come after the provisioning: use them in a step." : nil]
-            .compactMap(\.self)
+        let userData = request.userData.map { _ in "The user data come after the provisioning, on each machine." }
+        return [
+            folder, hasDevices ? "Further disks and network cards come after the provisioning: use them in a step." : nil,
+            userData,
+        ]
+        .compactMap(\.self)
     }
 
     /// - Parameter hasOtherEngine: true leaves out the engine's options, which that of the guest image may not know.
@@ -88,6 +122,7 @@ struct LayerBuilder: Sendable {
         var bare = request
         (bare.customization, bare.disksMB, bare.cards, bare.folders) = (Customization(), [], [], [])
         (bare.startsCold, bare.diskMB) = (true, CreateRequest(name: "").diskMB)
+        (bare.userData, bare.hasEngine) = (nil, request.system == nil)
         if hasOtherEngine { bare.engine = EngineOptions() }
         return bare
     }

@@ -46,7 +46,9 @@ extension Machines {
             try await folders.startServer()
             if !request.ownScripts.isEmpty { await folders.waitUntilConnected() }
         }
-        if kind != .none { log("Docker is up and running!") }
+        if kind != .none {
+            log(request.hasEngine ? "Docker is up and running!" : "The machine is up and running, without Docker.")
+        }
     }
 
     /// Checks that no machine has one of these names.
@@ -60,7 +62,7 @@ extension Machines {
     }
 
     /// Checks that neither a virtual machine nor a container of libvirt has one of these names.
-    private func checkNoDomain(_ machines: [String]) async throws {
+    func checkNoDomain(_ machines: [String]) async throws {
         let names = machines.map(store.libvirtNames.domain)
         for host in [host, containerHost] {
             // libvirt's driver for containers is not installed everywhere.
@@ -104,6 +106,7 @@ extension Machines {
             driver.network = request.network ?? store.network
             driver.domainUUID = UUID().uuidString.lowercased()
             driver.domainName = store.libvirtNames.domain(request.name)
+            driver.system = request.system.map { SystemConfiguration(source: $0.argument, hasEngine: request.hasEngine) }
             driver.orchestrator = request.orchestrator
             driver.imageOrder = request.imageOrder
             driver.disks = request.disksMB.isEmpty ? nil : request.disksMB
@@ -164,13 +167,14 @@ extension Machines {
     /// Creates a virtual machine or a container in its staging folder, and waits until its engine answers.
     func createDomain(_ request: CreateRequest, upon layer: CustomLayer?, log: @escaping Log) async throws -> Machine {
         let configuration = try configuration(for: request, kind: .libvirt)
+        if let system = request.system { return try await createSystemMachine(request, system, configuration, layer, log: log) }
         return request.isContainer
             ? try await createContainer(request, configuration, layer, log: log)
             : try await createVirtualMachine(request, configuration, layer, log: log)
     }
 
     /// Adds the addresses to the configuration of a new machine, and returns the subnet of the first one.
-    private func reserveAddresses(
+    func reserveAddresses(
         for request: CreateRequest, _ configuration: inout HostConfiguration, _ resources: SharedResources
     ) async throws -> IPv4Subnet {
         let (driver, subnet) = try await resources.reserveAddresses(for: request, configuration.driver) {
@@ -246,7 +250,7 @@ extension Machines {
         return machine
     }
 
-    private static let driverError = "Error in driver during machine creation"
+    static let driverError = "Error in driver during machine creation"
 
     /// - Parameter template: nil if the machine has booted.
     private func provision(
@@ -298,7 +302,7 @@ extension Machines {
     }
 
     /// Adds the failed step to errors of the body, in docker-machine's words.
-    private static func explaining<Result>(_ step: String, _ body: () async throws -> Result) async throws -> Result {
+    static func explaining<Result>(_ step: String, _ body: () async throws -> Result) async throws -> Result {
         do { return try await body() } catch let error as CancellationError { throw error } catch {
             throw MachineError.creating("\(step): \(error)")
         }

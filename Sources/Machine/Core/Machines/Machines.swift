@@ -57,15 +57,17 @@ public struct Machines: Sendable {
             GenericDriver(
                 client: SSHClient(configuration, folder: folder), enginePort: configuration.driver.enginePort ?? 2376)
         case .libvirt where configuration.driver.isContainer: containerDriver(configuration.driver, folder: folder)
-        case .libvirt: libvirtDriver(configuration.driver)
+        case .libvirt: libvirtDriver(configuration.driver, folder: folder)
         }
     }
 
-    func libvirtDriver(_ configuration: DriverConfiguration, timeout: Duration = CreateRequest.defaultTimeout) -> LibvirtDriver {
+    func libvirtDriver(_ configuration: DriverConfiguration, folder: URL? = nil, timeout: Duration = CreateRequest.defaultTimeout)
+        -> LibvirtDriver
+    {
         let isOurs = configuration.libvirtURI == nil || configuration.libvirtURI == host.uri
         return LibvirtDriver(
             host: isOurs ? host : LibvirtHost(uri: configuration.libvirtURI), store: store, configuration: configuration,
-            timeout: timeout)
+            timeout: timeout, folder: folder)
     }
 
     func containerDriver(_ configuration: DriverConfiguration, folder: URL) -> ContainerDriver {
@@ -167,6 +169,7 @@ extension Machines {
 extension Machine {
     /// Upgrades the engine, in machines of this program's image also all other packages, and swarmd to the version on this host.
     public func upgrade(log: @escaping Log) async throws {
+        try requireEngine()
         try await requireRunning()
         // Before the packages, which need a mirror.
         try await updateSwarmd(log: log)

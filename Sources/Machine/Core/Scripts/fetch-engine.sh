@@ -1,9 +1,8 @@
 # shellcheck shell=bash
 # fetch-engine debian SUITE SERIES URL SHA256 | file PATH | download URL SHA256: puts the programs of an engine into the new folder
 # `docker`, and prints warnings. The URL takes the place of packages that Debian does not give. SHA256 is empty if it is not known.
-set -euo pipefail
+# It follows download.sh.
 shopt -s nullglob
-fail() { echo "$*" >&2; exit 1; }
 
 unpack() { # FILE
     if [[ $(head -c 7 "$1" | tr -d '\0') == '!<arch>' ]]; then
@@ -43,14 +42,8 @@ END
 }
 
 download() { # URL SHA256
-    local found status size=-1
-    # Continues as long as each connection brings a part.
-    until curl --fail --silent --show-error --location --connect-timeout 20 --speed-limit 1 --speed-time 60 --max-filesize 1G --retry 2 \
-        --continue-at - --output download "$1" 2>errors; do
-        status=$?
-        [[ $status != 63 && -s download && $(stat -c %s download) -gt $size ]] || fail "$1: $(tail -n 1 errors)"
-        size=$(stat -c %s download)
-    done
+    local found
+    fetch "$1" download 1G
     read -r found _ < <(sha256sum download)
     [[ -n $2 ]] || echo "Warning: this build of Swarmlab has no digest for $1, so the download is not checked. Its SHA-256 is $found."
     [[ $found == "${2:-$found}" ]] || fail "the download has the digest $found, not $2"

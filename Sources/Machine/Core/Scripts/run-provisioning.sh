@@ -1,7 +1,9 @@
 # shellcheck shell=sh
 # run-provisioning BASE64 [ARGUMENT...]: runs a script, and prints the end of its output if it fails. Programs that the script leaves
 # running do not keep the connection open.
-script=/run/swarmlab/provision log=/var/log/provision.log
+# Other systems run no programs in /run.
+script=/var/tmp/provision log=/var/log/provision.log
+mkdir -p /run/swarmlab
 printf %s "$1" | base64 -d >$script
 shift
 export DEBIAN_FRONTEND=noninteractive HOME=/root
@@ -16,5 +18,5 @@ if [ $status != 0 ]; then
         echo 'A light machine can change only the settings net.* of the kernel: change others on the host, or use a virtual machine.'
     fi
 fi
-rm $log.part
+rm -f $log.part $script
 exit $status

@@ -4,6 +4,7 @@ set -eu
 export DEBIAN_FRONTEND=noninteractive
 if [ ! -d /usr/lib/swarmlab ]; then
     # An existing host has Debian's packages or Docker's own. Its owner upgrades the others.
+    command -v apt-get >/dev/null || exec dnf -q -y upgrade 'docker*' 'containerd*'
     apt-get -q update
     # shellcheck disable=SC2046 # one word for each package
     apt-get -q install -y --only-upgrade $(dpkg-query -W -f '${db:Status-Status} ${Package}\n' docker.io docker-cli containerd runc \

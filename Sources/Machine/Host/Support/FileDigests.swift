@@ -42,5 +42,16 @@ package struct FileDigests: Sendable {
         return digest
     }
 
+    /// Returns a text that changes whenever a file, or a file in a folder, does. Reading the content would take longer than creating a machine.
+    package static func fingerprint(of path: String) -> String {
+        let files = [path] + ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).sorted().map { "\(path)/\($0)" }
+        let lines = files.map { file in
+            var status = stat()
+            stat(file, &status)
+            return "\(file) \(status.st_size) \(status.st_ctim.tv_sec).\(status.st_ctim.tv_nsec)"
+        }
+        return SHA256.hash(data: Data(lines.joined(separator: "\n").utf8)).prefix(12).hexadecimal
+    }
+
     private static func hash(_ text: String) -> String { SHA256.hash(data: Data(text.utf8)).prefix(16).hexadecimal }
 }

@@ -24,6 +24,7 @@ struct MTUFault: DroppingFault {
     }
 
     var values: [(Fault.Setting, String?)] { [(.size, "\(size)")] }
+    var programs: [String] { ["nft", "ethtool"] }
     var sparesOwnMachines: Bool { false }
 }
 

@@ -1,0 +1,33 @@
+# shellcheck shell=sh
+# first-boot USER KEY HOSTS_LINE DISKS: gives a cloud image the login of this program. cloud-init runs it early in each boot.
+set -eu
+user=$1 key=$2
+# What the user's set-up changes later must stay changed.
+mark=/var/lib/cloud/instance/swarmlab
+[ ! -e $mark ] || exit 0
+
+getent group "$user" >/dev/null || groupadd "$user"
+# Without PAM, sshd refuses an account whose password is locked with "!".
+getent passwd "$user" >/dev/null || useradd --create-home --gid "$user" --shell /bin/bash --password '*' "$user"
+home=$(getent passwd "$user" | cut -d: -f6)
+mkdir -p "$home/.ssh" /etc/sudoers.d
+echo "$key" >>"$home/.ssh/authorized_keys"
+chmod -R go= "$home/.ssh"
+chown -R "$user:" "$home/.ssh"
+(umask 337 && echo "$user ALL=(ALL) NOPASSWD:ALL" >/etc/sudoers.d/swarmlab)
+! command -v restorecon >/dev/null || restorecon -R "$home" /etc/sudoers.d || :
+echo "$3" >>/etc/hosts
+
+# The names of the other machines have no domain, and systemd-resolved does not ask the name server for such names.
+if [ -d /run/systemd/resolve ]; then
+    mkdir -p /etc/systemd/resolved.conf.d
+    printf '[Resolve]\nResolveUnicastSingleLabel=yes\n' >/etc/systemd/resolved.conf.d/swarmlab.conf
+    systemctl --no-block try-restart systemd-resolved
+fi
+# Further disks have the same names as in the guest image.
+if [ "$4" != 0 ]; then
+    echo 'SUBSYSTEM=="block", KERNEL=="vd*", ENV{ID_SERIAL}=="sd[b-z]", SYMLINK+="$env{ID_SERIAL}%n"' >/etc/udev/rules.d/70-swarmlab.rules
+    udevadm control --reload
+    udevadm trigger --subsystem-match=block
+fi
+touch $mark

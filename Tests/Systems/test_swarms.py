@@ -1,0 +1,66 @@
+"""Swarms on cloud images: formed by a playbook, and by lab itself."""
+
+import re
+import shutil
+import time
+from pathlib import Path
+
+import pytest
+from harness import on, sh
+from publisher import NAMES
+
+EXAMPLES = Path(__file__).parents[2] / "integrations/examples"
+#: Docker returns with the checkpoint "installed", so that each reset has something to remove.
+REWINDS = """
+set -e
+ansible-playbook site.yml </dev/null >first 2>&1 || { cat first; exit 1; }
+echo $SECONDS >set-up
+ansible-playbook site.yml </dev/null >second 2>&1 || { cat second; exit 1; }
+lab checkpoint installed
+for round in $(seq 20); do
+    [ $round = 1 ] || lab rewind installed
+    lab exec -- 'test -e /var/lib/docker && pgrep -x dockerd'
+    lab reset --format json >>resets
+    lab exec -- '! command -v docker && test ! -e /var/lib/docker && ! pgrep -x dockerd'
+done
+"""
+
+
+@pytest.mark.parametrize("image", NAMES)
+def test_a_playbook_forms_a_swarm_that_each_reset_removes(image: str) -> None:
+    shutil.copytree(EXAMPLES / "ansible", ".", dirs_exist_ok=True)
+    Path("role.yaml").rename("lab.yaml")
+    Path("rewinds.sh").write_text(REWINDS)
+    start = time.monotonic()
+    sh(f"lab up lab.yaml --system {NAMES[image]}", timeout=2000)
+    boot = time.monotonic() - start
+    sh("lab run lab.yaml -- bash rewinds.sh", timeout=5400)
+    assert re.search(r"Reboot the last node.*?changed: \[n3\]", Path("first").read_text(), re.DOTALL)
+    assert re.findall(r"changed=(\d+)", Path("second").read_text()) == ["0", "0", "0"]
+    resets = Path("resets").read_text()
+    assert resets.count('"rewind"') == 20
+    seconds = sorted(float(number) for number in re.findall(r'"seconds" *: *([\d.]+)', resets))
+    print(f"lab up: {boot:.0f} s; playbook: {Path('set-up').read_text().strip()} s; lab reset: median {seconds[10]} s, most {seconds[-1]} s")
+
+
+@pytest.mark.parametrize("image", NAMES)
+def test_machines_with_a_role_get_docker_once_and_form_the_swarm(image: str) -> None:
+    defaults = f"{{system: {NAMES[image]}, provision: {{run: docker pull traefik/whoami}}}}"
+    Path("lab.yaml").write_text(f"{{name: roles, standIns: true, defaults: {defaults}, managers: 1, workers: 1}}")
+    assert sh("lab up lab.yaml", timeout=3000).count("Installing Docker") == 1
+    assert sh("machine ls --format '{{.DockerVersion}} {{.Error}}' | uniq").startswith("v2")
+    assert len({on(name, "docker info --format '{{.ID}}'") for name in ["manager-1", "worker-1"]}) == 2
+    service = "docker service create --quiet --publish 8080:80 --constraint node.role==worker traefik/whoami"
+    sh(f"eval $(machine env manager-1); {service}; curl -fsS --noproxy '*' --retry 20 --retry-all-errors $(machine ip manager-1):8080")
+    assert "which it cannot change" in sh("lab up lab.yaml --system debian-13", fails=True)
+    assert "whose engine comes from its own packages" in sh("machine upgrade --engine-version 28 worker-1", fails=True)
+    Path("script").write_text("docker pull traefik/whoami")
+    output = sh(f"lab down roles; machine create --system {NAMES[image]} --stand-ins --provision-script script n1", timeout=1500)
+    assert "Docker is up and running" in output and "Installing Docker" not in output
+
+
+def test_programs_for_newer_processors_start_in_containers_of_the_guest_image() -> None:
+    """glibc's loader tests the processor as it does for the programs of RHEL 9."""
+    sh("machine create --orchestrator engine --stand-ins n1", timeout=1000)
+    loader = "docker run --rm --volume /usr/lib/x86_64-linux-gnu:/host:ro busybox /host/ld-linux-x86-64.so.2 --help"
+    assert "x86-64-v2 (supported" in on("n1", loader)

@@ -1,0 +1,8 @@
+# Three servers for site.yml: lab run role.yaml -- ansible-playbook site.yml
+name: role
+defaults: {system: debian-13}
+groups: {leader: , followers: }
+machines:
+  n1: {group: leader}
+  n2: {group: followers}
+  n3: {group: followers}

@@ -175,7 +175,7 @@ test-software-images: test-build
 	$(AS_ROOT) Tests/Software/images/build $(SOFTWARE)
 
 test-system-images: test-build
-	@scripts/build/conda-tools system-tools ansible-core=2.19
+	@scripts/build/conda-tools system-tools ansible-core=2.19 python=3.13
 	$(AS_ROOT) Tests/Systems/images/build $(SYSTEMS)
 
 # Before the first release, the last published state whose swarms have an older version.

@@ -28,8 +28,21 @@ final class LibvirtHost: Sendable {
                 if let opened { return opened }
                 let connection = try Connection(uri: uri)
                 opened = connection
+                Self.keepAwake(connection)
                 return connection
             } catch { throw Self.explain(error, uri: uri) }
+        }
+    }
+
+    /// Makes a small call every ten seconds, as long as the connection is open.
+    ///
+    /// On a busy host with libvirt 9.0, a call that ran beside others was executed, but never returned, and both sides were idle. Another
+    /// call makes both look at their queues again.
+    private static func keepAwake(_ connection: Connection) {
+        Thread.detachNewThread { [weak connection] in
+            repeat {
+                Thread.sleep(forTimeInterval: 10)
+            } while (try? connection?.libvirtVersion) != nil
         }
     }
 

@@ -376,7 +376,7 @@ let package = Package(
             name: "LabComposeTests", dependencies: ["LabFakes", "LabCompose", "LabFile"], path: "Tests/Lab/Compose",
             swiftSettings: settings),
         .testTarget(
-            name: "LabFileTests", dependencies: ["Checkout", "LabFakes", "SeededRandom", "LabFile"],
+            name: "LabFileTests", dependencies: ["Checkout", "LabFakes", "SeededRandom", "LabFile", "MachineModel"],
             path: "Tests/Lab/File",
             exclude: ["Recorded"], swiftSettings: settings),
 

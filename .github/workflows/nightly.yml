@@ -60,3 +60,5 @@ jobs:
           configuration: ${{ matrix.configuration || 'debug' }}
       - run: ${{ matrix.command }}
         shell: bash
+        env:
+          SWARMLAB_REWINDS: 20

@@ -53,7 +53,9 @@ class Handler(BaseHTTPRequestHandler):
     server: Publisher
 
     def do_GET(self) -> None:
-        file = IMAGES / (f"{DISKS[self.path]}.qcow2" if self.path in DISKS else self.path.lstrip("/").replace("%2b", "+").replace("%7e", "~"))
+        file = IMAGES / (
+            f"{DISKS[self.path]}.qcow2" if self.path in DISKS else self.path.lstrip("/").replace("%2b", "+").replace("%7e", "~")
+        )
         if (body := text(self.path)) is not None:
             self.send_response(200)
             self.end_headers()

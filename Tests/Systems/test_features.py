@@ -69,8 +69,7 @@ def _() -> None:
 def _() -> None:
     first, second = (on(name, "tree --version >/dev/null; cat /etc/motd /etc/provisioned") for name in "ab")
     assert first == second and first.startswith("hello\n")
-    first, second = (on(name, "cat /etc/machine-id /etc/ssh/*ed25519_key.pub").split("\n") for name in "ab")
-    assert not set(first) & set(second)
+    assert len({word for name in "ab" for word in on(name, "cat /etc/machine-id; cut -d' ' -f2 /etc/ssh/*ed25519_key.pub").split()}) == 4
 
 
 @row("`userData`")

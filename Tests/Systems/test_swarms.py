@@ -1,5 +1,6 @@
 """Swarms on cloud images: formed by a playbook, and by lab itself."""
 
+import os
 import re
 import shutil
 import time
@@ -10,6 +11,8 @@ from harness import on, sh
 from publisher import NAMES
 
 EXAMPLES = Path(__file__).parents[2] / "integrations/examples"
+#: Each round takes emulated machines half a minute. The nightly workflow asks for 20.
+ROUNDS = int(os.environ.get("SWARMLAB_REWINDS", "3"))
 #: Docker returns with the checkpoint "installed", so that each reset has something to remove.
 REWINDS = """
 set -e
@@ -17,7 +20,7 @@ ansible-playbook site.yml </dev/null >first 2>&1 || { cat first; exit 1; }
 echo $SECONDS >set-up
 ansible-playbook site.yml </dev/null >second 2>&1 || { cat second; exit 1; }
 lab checkpoint installed
-for round in $(seq 20); do
+for round in $(seq $1); do
     [ $round = 1 ] || lab rewind installed
     lab exec -- 'test -e /var/lib/docker && pgrep -x dockerd'
     lab reset --format json >>resets
@@ -34,13 +37,15 @@ def test_a_playbook_forms_a_swarm_that_each_reset_removes(image: str) -> None:
     start = time.monotonic()
     sh(f"lab up lab.yaml --system {NAMES[image]}", timeout=2000)
     boot = time.monotonic() - start
-    sh("lab run lab.yaml -- bash rewinds.sh", timeout=5400)
+    sh(f"lab run lab.yaml -- bash rewinds.sh {ROUNDS}", timeout=5400)
     assert re.search(r"Reboot the last node.*?changed: \[n3\]", Path("first").read_text(), re.DOTALL)
     assert re.findall(r"changed=(\d+)", Path("second").read_text()) == ["0", "0", "0"]
     resets = Path("resets").read_text()
-    assert resets.count('"rewind"') == 20
+    assert resets.count('"rewind"') == ROUNDS
     seconds = sorted(float(number) for number in re.findall(r'"seconds" *: *([\d.]+)', resets))
-    print(f"lab up: {boot:.0f} s; playbook: {Path('set-up').read_text().strip()} s; lab reset: median {seconds[10]} s, most {seconds[-1]} s")
+    print(
+        f"lab up: {boot:.0f} s; playbook: {Path('set-up').read_text().strip()} s; lab reset: median {seconds[ROUNDS // 2]} s, most {seconds[-1]} s"
+    )
 
 
 @pytest.mark.parametrize("image", NAMES)
@@ -51,7 +56,9 @@ def test_machines_with_a_role_get_docker_once_and_form_the_swarm(image: str) -> 
     assert sh("machine ls --format '{{.DockerVersion}} {{.Error}}' | uniq").startswith("v2")
     assert len({on(name, "docker info --format '{{.ID}}'") for name in ["manager-1", "worker-1"]}) == 2
     service = "docker service create --quiet --publish 8080:80 --constraint node.role==worker traefik/whoami"
-    sh(f"eval $(machine env manager-1); {service}; curl -fsS --noproxy '*' --retry 20 --retry-all-errors $(machine ip manager-1):8080")
+    sh(
+        f"eval $(machine env manager-1); timeout 400 {service}; curl -fsS --noproxy '*' --retry 20 --retry-all-errors $(machine ip manager-1):8080"
+    )
     assert "which it cannot change" in sh("lab up lab.yaml --system debian-13", fails=True)
     assert "whose engine comes from its own packages" in sh("machine upgrade --engine-version 28 worker-1", fails=True)
     Path("script").write_text("docker pull traefik/whoami")

@@ -5,7 +5,7 @@ import Testing
 
 @testable import LabFile
 
-/// What the key `system` and the option `--system` mean for roles, Docker and the orchestrator.
+/// The meaning of the key `system` and the option `--system` for roles, Docker and the orchestrator.
 @Suite struct SystemSettingsTests {
     private func read(_ keys: String) throws -> Topology { try #require(TopologyReader.read("{name: x, \(keys)}").topology) }
 

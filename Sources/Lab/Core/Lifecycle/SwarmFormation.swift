@@ -177,6 +177,8 @@ struct SwarmFormation: Sendable {
         lab.events(.machine(first.machine.name, "starting the swarm"))
         do {
             try await first.control.initialize(advertise: "\(first.address):\(Self.port)", listen: "0.0.0.0:\(Self.port)")
+        } catch let error as APIError where error.message.contains("error updating cluster settings") {
+            // On a busy host, Docker's five seconds for the settings pass. The swarm exists by then, and needs none.
         } catch let error as EngineUnreachable {
             throw LabError(
                 "\(first.machine.name) cannot start the swarm: \(error). "

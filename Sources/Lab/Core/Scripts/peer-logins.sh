@@ -8,7 +8,7 @@ put() { # OWNER MODE PATH BASE64
     chmod "$2" "$3.new"
     mv -f "$3.new" "$3"
 }
-mkdir -p -m 755 /etc/ssh/ssh_config.d
+install -d -m 755 /etc/ssh/ssh_config.d
 put docker 600 "$1" "$2"
 # docker-machine writes the first file of authorized keys, and users may do so, too. The second has those of the provisioning.
 keys=/home/docker/.ssh/authorized_keys2 key=$(printf %s "$3" | base64 -d)

@@ -61,7 +61,7 @@ struct DomainXML: Sendable {
     /// Every feature that QEMU can emulate, except slow ones.
     ///
     /// QEMU before 8.0 leaves flags other than ZF undefined after `cmpxchg16b`, which crashes guest kernels at random. But Swift's runtime
-    /// and programs for x86-64-v2 require the instruction. So a machine keeps it if its kernel is told not to use it. The remaining risk is
+    /// and programs for x86-64-v2 require the instruction. A machine keeps it if a parameter keeps its kernel from using it. The remaining risk is
     /// small: an interrupt would have to hit the instruction that follows a failed swap in such a program.
     private var emulatedProcessor: String {
         // Newer ARM models sign pointers, which is slow to emulate.

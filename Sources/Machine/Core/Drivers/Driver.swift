@@ -88,3 +88,8 @@ struct GenericDriver: Driver {
 
     private func unsupported(_ verb: String) -> MachineError { .failed("generic driver does not support \(verb)") }
 }
+
+extension MachineError {
+    /// The end of an error after which a new machine is removed.
+    static let keepingAdvice = "With --keep-on-failure, the machine remains for examination."
+}

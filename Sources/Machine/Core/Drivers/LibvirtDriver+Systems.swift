@@ -36,7 +36,7 @@ extension LibvirtDriver {
         let text = String(result.text.trimmingCharacters(in: .whitespacesAndNewlines).suffix(4000)).printable
         guard result.succeeded else {
             throw MachineError.failed(
-                "cloud-init has failed in \"\(name)\":\n\(text)" + (isKept ? "" : "\n\(Provisioner.keepingAdvice)"))
+                "cloud-init has failed in \"\(name)\":\n\(text)" + (isKept ? "" : "\n\(MachineError.keepingAdvice)"))
         }
         for line in text.split(separator: "\n") { log("Warning: cloud-init: \(line)") }
     }

@@ -249,7 +249,7 @@ extension Driver {
         guard consoleCommand != nil else { return text }
         let tail = await consoleTail()
         let output = tail.map { "\(text)\nThe end of its console:\n\($0)" } ?? text
-        guard let machine else { return "\(output)\n\(Provisioner.keepingAdvice)" }
+        guard let machine else { return "\(output)\n\(MachineError.keepingAdvice)" }
         return "\(output)\n\"\(Program.name) console \(machine)\" shows \(tail == nil ? "its console" : "more")."
     }
 }

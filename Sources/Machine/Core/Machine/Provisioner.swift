@@ -239,10 +239,8 @@ struct Provisioner: Sendable {
             return "\nTry: \(Program.name) ssh \(machine.name) sudo systemctl status docker\n"
                 + "\"\(Program.name) provision \(machine.name)\" applies the machine's own engine options again."
         }
-        return machine.driver.managesLogin ? "\n\(Self.keepingAdvice)" : ""
+        return machine.driver.managesLogin ? "\n\(MachineError.keepingAdvice)" : ""
     }
-
-    static let keepingAdvice = "With --keep-on-failure, the machine remains for examination."
 
     private func explain(_ text: String) async -> String {
         await machine.driver.explain(text, machine: removesOnFailure ? nil : machine.name)

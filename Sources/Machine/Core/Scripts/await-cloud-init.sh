@@ -17,7 +17,8 @@ fi
 if ! grep -q '"errors": \[\]' $result; then
     sed -n '/"errors"/,/^ *\]/p' $result | sed '1d; $d'
     echo 'The end of /var/log/cloud-init-output.log:'
-    grep -Ev '^(ci-info: |[|+].*[|+]$)' /var/log/cloud-init-output.log | tail -n 12
+    # The report about new host keys may come last.
+    grep -Ev '^(ci-info: |[|+].*[|+]$|Generating public|Your (identification|public key)|The key|SHA256:)' /var/log/cloud-init-output.log | tail -n 12
     exit 65
 fi
 echo "$warnings"

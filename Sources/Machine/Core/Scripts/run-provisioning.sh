@@ -1,14 +1,15 @@
 # shellcheck shell=sh
 # run-provisioning BASE64 [ARGUMENT...]: runs a script, and prints the end of its output if it fails. Programs that the script leaves
 # running do not keep the connection open.
-# Other systems run no programs in /run.
-script=/var/tmp/provision log=/var/log/provision.log
+script=/run/swarmlab/provision log=/var/log/provision.log
 mkdir -p /run/swarmlab
-printf %s "$1" | base64 -d >$script
+# Cloud images run no programs in /run.
+[ -d /usr/lib/swarmlab ] || script=$(mktemp -p /var/tmp)
+printf %s "$1" | base64 -d >"$script"
 shift
 export DEBIAN_FRONTEND=noninteractive HOME=/root
 cd || exit
-if [ "$(head -c 2 $script)" = '#!' ]; then chmod 700 $script; set -- $script "$@"; else set -- bash -e $script "$@"; fi
+if [ "$(head -c 2 "$script")" = '#!' ]; then chmod 700 "$script"; set -- "$script" "$@"; else set -- bash -e "$script" "$@"; fi
 "$@" </dev/null >$log.part 2>&1
 status=$?
 cat $log.part >>$log
@@ -18,5 +19,5 @@ if [ $status != 0 ]; then
         echo 'A light machine can change only the settings net.* of the kernel: change others on the host, or use a virtual machine.'
     fi
 fi
-rm -f $log.part $script
+rm -f $log.part "$script"
 exit $status

@@ -17,6 +17,7 @@ try() {
     variables_pass_through_sudo
     profiles_leave_machines_alone
     cache_downloads_with_confined_curl
+    cloud_image_starts
     prints '23 steps, 23 passed' 'lab run --light tutorial-3-nodes'
     nothing_is_left
 }
@@ -57,4 +58,15 @@ cache_downloads_with_confined_curl() {
     run 'echo "{name: pull, machines: {n1: none}, steps: [{on: n1, run: docker pull acme/app:1}]}" >pull.yaml'
     prints 'acme/app:1: ready' "SWARMLAB_REGISTRY_UPSTREAM=$REPLY MACHINE_STORAGE_PATH=~/.docker/other lab pull pull.yaml"
     kill $!
+}
+
+# A system that is emulated twice would take too long to boot. So the image is a boot sector that reports a crash on the serial port.
+cloud_image_starts() {
+    local image=/home/alice/crash.img
+    printf '\xba\xf8\x03\xbe\x11\x7c\xac\x84\xc0\x74\x03\xee\xeb\xf8\xf4\xeb\xfd%s\n' 'Kernel panic - not syncing: as planned' >$image
+    truncate -s 510 $image
+    printf '\x55\xaa' >>$image
+    truncate -s 2M $image
+    fails_with 'as planned' 'machine create --no-engine --system ./crash.img n1'
+    [[ $OUTPUT == *'has crashed while it was booting'* ]]
 }

@@ -39,6 +39,7 @@ def test_a_playbook_forms_a_swarm_that_each_reset_removes(image: str) -> None:
     boot = time.monotonic() - start
     sh(f"lab run lab.yaml -- bash rewinds.sh {ROUNDS}", timeout=5400)
     assert re.search(r"Reboot the last node.*?changed: \[n3\]", Path("first").read_text(), re.DOTALL)
+    assert ("firewalld runs] changed" in re.sub(r"\*+\n", "", Path("first").read_text())) == (image == "rocky")
     assert re.findall(r"changed=(\d+)", Path("second").read_text()) == ["0", "0", "0"]
     resets = Path("resets").read_text()
     assert resets.count('"rewind"') == ROUNDS

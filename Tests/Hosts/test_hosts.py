@@ -75,6 +75,15 @@ def test_a_command_runs_on_the_host_with_the_files_of_the_laptop(tmp_path: Path)
     assert "root@big1" not in lab("ls")
 
 
+def test_the_files_of_a_list_go_to_the_host(tmp_path: Path) -> None:
+    for folder in ["lab", "images"]:
+        (tmp_path / folder).mkdir()
+    (tmp_path / "lab/lab.yaml").write_text("{name: z, managers: 1}")
+    (tmp_path / "images/a.img").write_text("no disk")
+    words = ["run", "--host", "root@big1", "--system=../images/a.img,debian-13"]
+    assert "it is not a disk in the format" in lab(*words, folder=tmp_path / "lab", status=2)
+
+
 def test_a_laptop_without_libvirt_says_what_to_do(tmp_path: Path) -> None:
     (tmp_path / "x.yaml").write_text("name: x\nmanagers: 1\n")
     output = lab("up", "x.yaml", folder=tmp_path, status=2)

@@ -1,6 +1,7 @@
 """Tests of own images and Compose files on light machines. The tier `stacks` runs them in a test environment."""
 
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -47,6 +48,15 @@ def test_a_compose_file_runs_as_it_is(tmp_path: Path) -> None:
     assert "shop_reader runs (1/1)" in done.stdout
     assert "shop_bound runs (1/1)" in done.stdout
     assert "shop_migrate has finished (1/1)" in done.stdout
+
+
+def test_a_stack_that_is_removed_during_its_deployment_does_not_run(swarm: Swarm, tmp_path: Path) -> None:
+    (tmp_path / "compose.yaml").write_text("services: {late: {image: busybox, deploy: {placement: {constraints: [node.labels.a==b]}}}}")
+    with ThreadPoolExecutor() as pool:
+        deployment = pool.submit(swarm.lab, "deploy", "--name=gone", "--timeout=30s", f"--compose-file={tmp_path}/compose.yaml")
+        swarm["manager-1"].succeed("until docker service rm gone_late; do sleep 0.1; done")
+    with pytest.raises(CommandFailed, match="(?s)ended with 1:.*the stack has no services"):
+        deployment.result()
 
 
 def test_services_that_do_not_run_say_why(tmp_path: Path) -> None:

@@ -4,7 +4,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
-from harness import on, sh
+from harness import dropping, on, sh
 from publisher import IMAGES, NAMES
 
 
@@ -41,6 +41,14 @@ def test_user_data_may_replace_the_users_and_reboot() -> None:
     Path("cloud.yaml").write_text(data, encoding="utf-16", newline="\r\n")
     sh("machine create --no-engine --system ubuntu-24.04 --user-data cloud.yaml n1", timeout=1500)
     assert on("n1", "id -un anna; wc -l </var/boots") == "anna\n2"
+
+
+def test_a_firewall_of_this_computer_is_named() -> None:
+    Path("lab.yaml").write_text("{name: blocked, machines: {a: {system: debian-12}}}")
+    # With its first network, libvirt puts its own rules before all others.
+    sh("machine create --light n1; machine rm -y n1")
+    with dropping("! -i lo -p tcp --dport 53"):
+        assert "keeps the machines from reaching this computer's name server" in sh("lab up lab.yaml", timeout=1000)
 
 
 def test_a_lab_runs_once_for_each_system() -> None:

@@ -189,7 +189,8 @@ def _() -> None:
 @pytest.mark.parametrize("image", NAMES)
 def test_the_table_of_the_guide_is_what_happens(image: str) -> None:
     Path("lab.yaml").write_text(LAB.format(NAMES[image]))
-    assert sh("mkdir shared; echo hello >motd; lab up lab.yaml", timeout=2400).count("Installing Tree") == 1
+    output = sh("mkdir shared; echo hello >motd; lab up lab.yaml", timeout=2400)
+    assert output.count("Installing Tree") == 1 and "keeps the machines from" not in output
     results: dict[str, str] = {}
     for title, trial in ROWS.items():
         try:

@@ -93,3 +93,6 @@ def test_a_system_for_newer_processors_is_refused_only_where_it_would_crash(publ
     output = sh("machine create --system rocky-9 n1", fails=True)
     is_old = sh("lab advise") == "light" and " version 7." in sh("qemu-system-x86_64 --version")
     assert ("needs a processor of the level x86-64-v2" in output) == is_old == (publisher.starts == [])
+    Path("lab.yaml").write_text("{name: list, managers: 1}")
+    output = sh("lab run lab.yaml --system rocky-9,debian-12", fails=True)
+    assert ("needs a processor of the level x86-64-v2" in output) == is_old == (publisher.starts == [])

@@ -53,12 +53,16 @@ struct StudentFleet: Fleet {
     func kill(_ name: String) async throws { try await fleet.kill(name) }
     func remove(_ name: String) async throws { try await fleet.remove(name) }
     func suspend(_ names: [String]) async throws { try await fleet.suspend(names) }
-    func resume(_ names: [String]) async throws { try await fleet.resume(names) }
+    func resume(_ names: [String], log: @escaping @Sendable (String) -> Void) async throws {
+        try await fleet.resume(names, log: log)
+    }
     func checkpoint(_ checkpoint: String, of machines: [String]) async throws {
         try await fleet.checkpoint(checkpoint, of: machines)
     }
-    func rewind(to checkpoint: String, of machines: [String], unresponsive: [String]) async throws {
-        try await fleet.rewind(to: checkpoint, of: machines, unresponsive: unresponsive)
+    func rewind(to checkpoint: String, of machines: [String], unresponsive: [String], log: @escaping @Sendable (String) -> Void)
+        async throws
+    {
+        try await fleet.rewind(to: checkpoint, of: machines, unresponsive: unresponsive, log: log)
     }
     func removeCheckpoint(_ checkpoint: String, of machines: [String]) async throws {
         try await fleet.removeCheckpoint(checkpoint, of: machines)

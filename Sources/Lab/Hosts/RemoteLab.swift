@@ -84,12 +84,16 @@ public struct RemoteLab: Sendable {
                 paths[path] = try await send(url(path), &copies)
             }
         }
+        // A path can follow the name of an option, that of a secret, or both.
+        func moved(_ word: String) -> String? {
+            let starts = [word.startIndex] + word.indices.filter { word[$0] == "=" }.map(word.index(after:))
+            return starts.lazy.compactMap { start in paths[String(word[start...])].map { word[..<start] + $0 } }.first
+        }
         let end = words.firstIndex(of: "--") ?? words.endIndex
         let arguments = words.enumerated().map { index, word in
             guard (1..<end).contains(index) else { return word }
-            // A path can follow the name of an option, that of a secret, or both.
-            let starts = [word.startIndex] + word.indices.filter { word[$0] == "=" }.map(word.index(after:))
-            return starts.lazy.compactMap { start in paths[String(word[start...])].map { word[..<start] + $0 } }.first ?? word
+            let elements = word.components(separatedBy: ",")
+            return moved(word) ?? elements.map { moved($0) ?? $0 }.joined(separator: ",")
         }
         let folder = LabFolder(folder, named: named, home: home)
         try await send(folder, isNeeded: !named.isEmpty)

@@ -28,7 +28,7 @@ public struct Customization: Sendable, Equatable {
     public static func packages(in text: String) throws(MachineError) -> [String] {
         let names = text.split { $0 == "," || $0.isWhitespace }.map(String.init)
         if let wrong = names.first(where: { $0.wholeMatch(of: #/[A-Za-z0-9][A-Za-z0-9_+.:~=/-]+/#) == nil }) {
-            throw .failed("\"\(wrong.printable)\" is not the name of a Debian package")
+            throw .failed("\"\(wrong.printable)\" is not the name of a package")
         }
         return names
     }

@@ -33,7 +33,7 @@ import Testing
         ("--extra-network 10.0.0.0/24,ip=10.0.1.1", "not an assignable address"),
         ("--extra-network 10.0.0.0/24,fast", "of the form"),
         ("--share a:/", "HOST:GUEST"), ("--share a:/b:z", "more than the two parts"), ("--share a:/b/../etc", "HOST:GUEST"),
-        ("--provision-package=-y", "not the name of a Debian package"), ("--provision-script /nowhere", "path of a text file"),
+        ("--provision-package=-y", "not the name of a package"), ("--provision-script /nowhere", "path of a text file"),
     ])
     func `wrong values are refused`(_ line: String, _ message: String) {
         let error = #expect(throws: UsageError.self) { try options(line) }

@@ -173,7 +173,7 @@ package final class FakeFleet: Fleet, Sendable {
         }
     }
 
-    package func resume(_ names: [String]) async throws {
+    package func resume(_ names: [String], log: @escaping @Sendable (String) -> Void) async throws {
         record("resume \(names.joined(separator: " "))")
         try failIfAsked("resume")
         for name in names {
@@ -201,7 +201,9 @@ package final class FakeFleet: Fleet, Sendable {
         swarms.checkpoint(checkpoint)
     }
 
-    package func rewind(to checkpoint: String, of machines: [String], unresponsive: [String]) async throws {
+    package func rewind(
+        to checkpoint: String, of machines: [String], unresponsive: [String], log: @escaping @Sendable (String) -> Void
+    ) async throws {
         record("rewind \(checkpoint) \(machines.joined(separator: " "))")
         try failIfAsked("rewind")
         try state.withLock {

@@ -36,7 +36,8 @@ extension LabOptions {
         let progress = progress ?? ProgressPrinter(file: found.file.shownPath)
         defer { progress.finish() }
         let workspace = try await workspace(
-            lab, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false, isFaithful: up?.isFaithful, engine: up?.engine(),
+            lab, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false, isFaithful: up?.isFaithful,
+            engine: up?.engines.only(),
             system: system, seed: up?.seed
         ) { progress($0) }
         let lock = try lock(workspace.name)

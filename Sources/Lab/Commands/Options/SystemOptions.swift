@@ -1,5 +1,4 @@
 import ArgumentParser
-import Foundation
 import MachineModel
 
 /// The option of `up` and `run` that replaces the systems of a lab.
@@ -10,21 +9,7 @@ struct SystemOptions: ParsableArguments {
                 + "lab run also accepts a list, and runs once for each system.", valueName: "system"))
     var system: String?
 
-    func validate() throws { _ = try all() }
+    var list: VariantList<SystemSource> { .init(option: "--system", noun: "systems", text: system) }
 
-    func all() throws -> [SystemSource] {
-        let here = URL(filePath: FileManager.default.currentDirectoryPath)
-        do {
-            return try system?.split(separator: ",", omittingEmptySubsequences: false)
-                .map { try SystemSource(String($0)).resolved(in: here) } ?? []
-        } catch { throw ValidationError("--system: \(error)") }
-    }
-
-    func only() throws -> SystemSource? {
-        guard try all().count <= 1 else { throw ValidationError("--system: only lab run takes several systems") }
-        return try all().first
-    }
-
-    /// The image, which another computer needs, too.
-    var files: [String?] { [system.flatMap { $0.contains(",") ? nil : try? SystemSource($0).path }] }
+    func validate() throws { _ = try list.all() }
 }

@@ -49,26 +49,10 @@ struct UpOptions: ParsableArguments {
 
     func validate() throws {
         guard (1...64).contains(parallel) else { throw ValidationError("--parallel must be between 1 and 64, not \(parallel)") }
-        _ = try engines()
+        _ = try engines.all()
     }
 
-    /// The values of `--engine-version`.
-    func engines() throws -> [EngineSource] {
-        let here = URL(filePath: FileManager.default.currentDirectoryPath)
-        do {
-            return try engineVersion?.split(separator: ",", omittingEmptySubsequences: false)
-                .map { try EngineSource(String($0)).resolved(in: here) } ?? []
-        } catch { throw ValidationError("--engine-version: \(error)") }
-    }
-
-    /// The archive of `--engine-version`, which another computer needs, too.
-    var files: [String?] { [engineVersion.flatMap { try? EngineSource($0).path }] }
-
-    /// The only value of `--engine-version`.
-    func engine() throws -> EngineSource? {
-        guard try engines().count <= 1 else { throw ValidationError("--engine-version: only lab run takes several versions") }
-        return try engines().first
-    }
+    var engines: VariantList<EngineSource> { .init(option: "--engine-version", noun: "versions", text: engineVersion) }
 
     /// Also reads `docker-machine`'s variable, so that one setting applies to both programs.
     var isLight: Bool { light || LightMachines.areWanted(in: ProcessInfo.processInfo.environment) == true }

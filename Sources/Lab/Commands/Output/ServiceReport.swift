@@ -1,6 +1,4 @@
-import ArgumentParser
 import LabCore
-import LabFile
 import MachineModel
 
 /// A service in the JSON of `lab wait` and `lab deploy`.
@@ -17,10 +15,8 @@ struct ServiceReport: Report {
 }
 
 extension StackStatus {
-    /// - Throws: exit status 1 without any service.
-    func reports() throws -> [ServiceReport] {
-        guard !services.isEmpty else { throw LabError("the stack has no services") }
-        return services.map {
+    var reports: [ServiceReport] {
+        services.map {
             ServiceReport(
                 service: $0.name, ready: $0.isComplete, running: $0.running, wanted: $0.wanted, ports: $0.ports,
                 reason: $0.reason,

@@ -41,6 +41,6 @@ struct Deploy: ReportingVerb {
         let status = try await StackDeployment(lab, stack: stack, timeout: timeout?.duration ?? .seconds(300)).run()
         progress.finish()
         try await status.print(in: lab)
-        return try status.reports()
+        return status.reports
     }
 }

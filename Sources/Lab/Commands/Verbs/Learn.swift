@@ -129,7 +129,7 @@ struct Learn: LabVerb {
         }
         let workspace = try await options.workspace(
             lesson, orchestrator: up.orchestrator, isLight: isLight || state?.isLight == true, isFaithful: up.isFaithful,
-            engine: up.engine(), seed: seed,
+            engine: up.engines.only(), seed: seed,
             events: events)
         let lock = try await workspace.waitForLock()
         defer { lock.release() }

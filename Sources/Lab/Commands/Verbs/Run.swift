@@ -82,7 +82,9 @@ struct Run: LabVerb {
     var command: [String] = []
 
     var remote: RemoteUse {
-        .init(lab: lab, placement: .creating, reads: each + up.files + systems.files, writes: [junit, artifacts], relay: .output)
+        .init(
+            lab: lab, placement: .creating, reads: each + up.engines.files + systems.list.files, writes: [junit, artifacts],
+            relay: .output)
     }
 
     mutating func validate() throws {
@@ -106,7 +108,8 @@ struct Run: LabVerb {
 
     /// Returns the option that has several values, each of which needs a run.
     private func list() throws -> (option: String, noun: String)? {
-        try systems.all().count > 1 ? ("--system", "system") : up.engines().count > 1 ? ("--engine-version", "version") : nil
+        try systems.list.all().count > 1
+            ? ("--system", "system") : up.engines.all().count > 1 ? ("--engine-version", "version") : nil
     }
 
     /// Returns true if the only word after `--` names a lab, and no program.
@@ -125,9 +128,11 @@ struct Run: LabVerb {
         let isUp = try options.store.load(topology.name) != nil
         var up = up
         if !isUp, !topology.namesOrchestrator { up.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator() }
-        guard let (option, _) = try list() else { return try finish([await run(with: up, system: systems.only(), after: [])]) }
+        guard let (option, _) = try list() else {
+            return try finish([await run(with: up, system: systems.list.only(), after: [])])
+        }
         guard !isUp else { throw LabError("the lab is up, but each \(option) needs new machines: take it down first (lab down)") }
-        let (engines, systems) = (try up.engines(), try systems.all())
+        let (engines, systems) = (try up.engines.all(), try systems.list.all())
         for engine in engines { try await options.fleet().fetch(engine) { Terminal.write($0 + "\n", to: .errors) } }
         for system in systems { try await options.fleet().fetch(system) { Terminal.write($0 + "\n", to: .errors) } }
         var reports: [RunReport] = []
@@ -198,10 +203,12 @@ struct Run: LabVerb {
     private func artifactFolder(for run: UpOptions, system: SystemSource?) throws -> URL? {
         guard let artifacts else { return nil }
         var folder = URL(filePath: artifacts, directoryHint: .isDirectory).absoluteURL
-        if try up.engines().count > 1, let name = run.engineVersion?.split(separator: "/").last {
+        if try up.engines.all().count > 1, let name = run.engineVersion?.split(separator: "/").last {
             folder.append(path: "docker-\(name)")
         }
-        if try systems.all().count > 1, let name = system?.description.split(separator: "/").last { folder.append(path: name) }
+        if try systems.list.all().count > 1, let name = system?.description.split(separator: "/").last {
+            folder.append(path: name)
+        }
         do { try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true) } catch {
             throw LabError("--artifacts: cannot create \(folder.path): \(error.localizedDescription)")
         }

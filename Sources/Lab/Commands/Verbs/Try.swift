@@ -48,7 +48,7 @@ struct Try: LabVerb {
     var remote: RemoteUse {
         let contents = (secret + config).map { String($0.drop { $0 != "=" }.dropFirst()) }
         return .init(
-            lab: nil, placement: prints ? .here : .trying(files), reads: files + up.files + survival.from + contents,
+            lab: nil, placement: prints ? .here : .trying(files), reads: files + up.engines.files + survival.from + contents,
             writes: survival.writes, relay: .output
         )
     }
@@ -80,7 +80,7 @@ struct Try: LabVerb {
         }
         run.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator()
         (run.keepsSwarm, run.isLight, run.up) = (keep, up.isLight, up.lab)
-        (run.isFaithful, run.engine) = (up.isFaithful, try up.engine())
+        (run.isFaithful, run.engine) = (up.isFaithful, try up.engines.only())
         guard !survival.survive else { return try await survive(stack, on: run, progress: progress) }
         let status = try await run.run(
             supply(for: [stack]).applied(to: stack), from: file, managers: managers ?? 1, workers: workers ?? 2,

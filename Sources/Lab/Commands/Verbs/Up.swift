@@ -15,10 +15,12 @@ struct Up: ReportingVerb {
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
-    var remote: RemoteUse { .init(lab: lab, placement: .creating, reads: up.files + systems.files, writes: [], relay: .output) }
+    var remote: RemoteUse {
+        .init(lab: lab, placement: .creating, reads: up.engines.files + systems.list.files, writes: [], relay: .output)
+    }
 
     func perform() async throws -> LabReport {
-        try await options.withLockedLab(lab, up: up, system: systems.only()) { workspace, progress in
+        try await options.withLockedLab(lab, up: up, system: systems.list.only()) { workspace, progress in
             let start = SuspendingClock.now
             let summary = try await LabUp(workspace, options: up.lab).run()
             progress.finish()

@@ -37,6 +37,6 @@ struct Wait: ReportingVerb {
         let status = try await wait.run()
         progress.finish()
         try await status.print(in: lab)
-        return try status.reports()
+        return status.reports
     }
 }

@@ -151,7 +151,7 @@ public struct LabCheckpoints: Sendable {
         let machines = checkpoint.machines.map(\.name)
         for machine in machines { lab.events(.machine(machine, "rewinding to checkpoint \"\(name)\"")) }
         do {
-            try await lab.fleet.rewind(to: name, of: machines, unresponsive: checkpoint.unresponsive ?? [])
+            try await lab.fleet.rewind(to: name, of: machines, unresponsive: checkpoint.unresponsive ?? [], log: lab.warnings)
         } catch is CancellationError {
             lab.events(
                 .note(

@@ -94,7 +94,7 @@ public struct LabSuspension: Sendable {
     static func resumeMachines(_ machines: [String], _ lab: Workspace) async throws {
         for machine in machines { lab.events(.machine(machine, "resuming")) }
         do {
-            try await lab.fleet.resume(machines)
+            try await lab.fleet.resume(machines, log: lab.warnings)
         } catch {
             for machine in machines { lab.events(.machineFailed(machine, "resume failed")) }
             throw error

@@ -70,7 +70,7 @@ public protocol Fleet: Sendable {
     func suspend(_ names: [String]) async throws
 
     /// Resumes suspended machines together and returns when their engines respond.
-    func resume(_ names: [String]) async throws
+    func resume(_ names: [String], log: @escaping @Sendable (String) -> Void) async throws
 
     /// Saves memory, devices and disks of machines, all at the same instant. Running machines keep running, and of those that are off
     /// only the disk is saved. If it throws or is cancelled, an incomplete checkpoint may remain.
@@ -79,7 +79,8 @@ public protocol Fleet: Sendable {
     /// Returns machines to a checkpoint, whatever their state. Those that were off are off again. Keeps the checkpoint.
     ///
     /// - Parameter unresponsive: the machines whose engines need not answer afterwards.
-    func rewind(to checkpoint: String, of machines: [String], unresponsive: [String]) async throws
+    func rewind(to checkpoint: String, of machines: [String], unresponsive: [String], log: @escaping @Sendable (String) -> Void)
+        async throws
 
     /// Removes a checkpoint, complete or not. Does nothing if it does not exist.
     func removeCheckpoint(_ checkpoint: String, of machines: [String]) async throws

@@ -65,7 +65,7 @@ public struct LibvirtFleet: Fleet {
     }
 
     public func fetch(_ system: SystemSource, log: @escaping @Sendable (String) -> Void) async throws {
-        _ = try await SystemCache(store: machines.store).image(for: system, log: log)
+        _ = try await machines.image(of: system, log: log)
     }
 
     public func consoleTail(of name: String) async -> String? { try? await machines.machine(name).consoleTail() }

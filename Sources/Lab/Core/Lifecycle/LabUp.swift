@@ -1,6 +1,7 @@
 import Foundation
 import LabFile
 import MachineHost
+import MachineModel
 import Synchronization
 
 /// Brings a lab up: creates, starts or resumes its machines and forms the swarm. Machines and nodes that match the lab file
@@ -215,8 +216,7 @@ public struct LabUp: Sendable {
                     var request = lab.request(for: machine)
                     request.network = request.network ?? network
                     try await fleet.create(request) { line in
-                        // On a terminal, the next line of progress would replace a warning.
-                        events(line.contains(") Warning: ") ? .note(line) : .machine(machine.name, line))
+                        events(LogLine.isWarning(line) ? .note(line) : .machine(machine.name, line))
                     }
                     ready.add(machine.name)
                     events(.machineDone(machine.name, "created"))

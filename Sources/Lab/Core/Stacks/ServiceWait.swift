@@ -38,7 +38,7 @@ public struct ServiceWait {
                 let status = judge(sample, machines: try await lab.machines())
                 // The swarm needs a moment to create and to replace tasks.
                 failedChecks = isHopeless(status) ? failedChecks + 1 : 0
-                let mayProve = status.services.allSatisfy { $0.isComplete || $0.isOnProbation } && !status.services.isEmpty
+                let mayProve = status.services.allSatisfy { $0.isComplete || $0.isOnProbation }
                 if status.isComplete || failedChecks == 6 || .now >= deadline && !mayProve {
                     return try await explained(try await withBuildsChecked(status, sample), sample)
                 }
@@ -74,7 +74,9 @@ public struct ServiceWait {
         for task in tasks where task.status.state == "running" && starts[task.id] == nil { starts[task.id] = now }
         var (services, replicas, missing) = ([SwarmService](), [String: Int](), [StackStatus.Service]())
         switch selection {
-        case .stack(let name): services = sample.services.filter { $0.spec.labels?[Self.stackLabel] == name }
+        case .stack(let name):
+            services = sample.services.filter { $0.spec.labels?[Self.stackLabel] == name }
+            if services.isEmpty { missing = [.init(name: name, running: 0, wanted: 1, reason: "the stack has no services")] }
         case .services(let goals):
             for goal in goals {
                 let named = sample.services.first { $0.spec.name == goal.name }

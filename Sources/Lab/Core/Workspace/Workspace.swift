@@ -41,18 +41,19 @@ public struct Workspace: Sendable {
         isFaithful: Bool? = nil, engine: EngineSource? = nil, system: SystemSource? = nil, seed: Int? = nil,
         events: @escaping LabEvents = { _ in }
     ) throws {
-        var topology = try (store.load(found.topology.name)?.seed ?? seed).map(found.topology.drawn) ?? found.topology
+        let state = try store.load(found.topology.name)
+        var topology = (state?.seed ?? seed).map(found.topology.drawn) ?? found.topology
         topology.orchestrator = orchestrator ?? LabState.orchestrator(of: topology, store: store)
-        if let system = try system ?? store.load(topology.name)?.system.map(SystemSource.init) {
+        if let system = try system ?? state?.system.map(SystemSource.init) {
             try topology.replaceSystems(by: system)
         }
         if orchestrator == nil, !topology.namesOrchestrator, topology.prefersEngine { topology.orchestrator = .engine }
         if let conflict = topology.conflictWithSystems { throw LabError(conflict) }
         // Another instance probably uses the subnet of the lab file.
         if store.instance != nil { topology.network = nil }
-        topology.isLight = try isLight || store.load(topology.name)?.isLight ?? false
-        topology.isFaithful = try isFaithful ?? Self.isFaithful(topology, upAs: store.load(topology.name))
-        topology.engine = try engine ?? store.load(topology.name)?.engineVersion.map(EngineSource.init)
+        topology.isLight = isLight || state?.isLight ?? false
+        topology.isFaithful = isFaithful ?? Self.isFaithful(topology, upAs: state)
+        topology.engine = try engine ?? state?.engineVersion.map(EngineSource.init)
         self.init(topology: topology, file: found.file, source: found.source, fleet: fleet, store: store, events: events)
     }
 
@@ -103,6 +104,9 @@ public struct Workspace: Sendable {
 
     /// False if no machine gets Docker.
     var hasEngines: Bool { topology.machines.contains { request(for: $0).hasEngine } }
+
+    /// A log that reports only its warnings.
+    var warnings: Log { { [events] in if LogLine.isWarning($0) { events(.note($0)) } } }
 
     /// The same lab, without reports of progress.
     package var quiet: Workspace {

@@ -87,9 +87,8 @@ struct Customizer: Sendable {
     func complete(_ request: CreateRequest) async throws {
         for pair in request.customization.files {
             guard let folder = request.folders.first(where: { pair.isInside($0.guest) }) else { continue }
-            log(
-                "Warning: the shared folder at \(folder.guest) hides the copy of \(pair.host). Put that file into \(folder.host)."
-            )
+            let text = "the shared folder at \(folder.guest) hides the copy of \(pair.host). Put that file into \(folder.host)."
+            log(LogLine.warning(text))
         }
         // A start empties these folders.
         for pair in request.customization.files where pair.isInside("/tmp") || pair.isInside("/run") { try await copy(pair) }
@@ -111,7 +110,7 @@ struct Customizer: Sendable {
         let found = try await shell.check(
             ShellWord.quote(all: ["sh", "-c", script, "sh"] + folders.map(\.guest)), doing: "provisioning")
         guard let file = found.split(separator: "\n").first else { return }
-        log("Warning: provisioning has written \(String(file.prefix(200)).printable), which a shared folder hides.")
+        log(LogLine.warning("provisioning has written \(String(file.prefix(200)).printable), which a shared folder hides."))
     }
 
     private static func configuresEngine(_ pair: PathPair) -> Bool {

@@ -97,46 +97,28 @@ public struct Doctor: Sendable {
         return Finding(.good, "memory", "\(mebibytes) MiB are available")
     }
 
-    private struct Tool {
-        var name: String
-        /// The package in Debian and Ubuntu.
-        var package: String
-        /// The package in Fedora, if its name differs.
-        var fedora: String?
-        var purpose: String
-        var isRequired = true
-
-        /// The command that installs the program; nil for hosts whose packages are unknown.
-        var installation: String? {
-            switch PackageManager.current {
-            case .apt: PackageManager.apt.installation(of: package)
-            case .dnf: PackageManager.dnf.installation(of: fedora ?? package)
-            case nil: nil
-            }
-        }
-    }
-
-    private static let tools = [
-        Tool(name: "ssh", package: "openssh-client", fedora: "openssh-clients", purpose: "log into machines"),
-        Tool(name: "ssh-keygen", package: "openssh-client", fedora: "openssh", purpose: "make a machine's key"),
-        Tool(
+    private static let tools: [HostTool] = [
+        HostTool(name: "ssh", package: "openssh-client", fedora: "openssh-clients", purpose: "log into machines"),
+        HostTool(name: "ssh-keygen", package: "openssh-client", fedora: "openssh", purpose: "make a machine's key"),
+        HostTool(
             name: "qemu-system-\(Architecture.host.rawValue)", package: Architecture.host.hypervisorPackage,
             fedora: Architecture.host == .x86 ? "qemu-system-x86-core" : "qemu-system-aarch64-core", purpose: "run machines"),
-        Tool(name: "dnsmasq", package: "dnsmasq-base", fedora: "dnsmasq", purpose: "serve the lab network's addresses and names"),
-        Tool(name: "curl", package: "curl", purpose: "fetch images from Docker Hub", isRequired: false),
-        Tool(name: "docker", package: "docker.io", fedora: "docker-cli", purpose: "talk to the engines", isRequired: false),
-        Tool(name: "virsh", package: "libvirt-clients", fedora: "libvirt-client", purpose: "show consoles", isRequired: false),
-        Tool(name: "qemu-img", package: "qemu-utils", fedora: "qemu-img", purpose: "build and unpack images", isRequired: false),
-        Tool(name: "xorriso", package: "xorriso", purpose: "start cloud images", isRequired: false),
-        Tool(name: "skopeo", package: "skopeo", purpose: "load and build container images", isRequired: false),
+        HostTool(
+            name: "dnsmasq", package: "dnsmasq-base", fedora: "dnsmasq", purpose: "serve the lab network's addresses and names"),
+        HostTool(name: "curl", package: "curl", purpose: "fetch images from Docker Hub", isRequired: false),
+        HostTool(name: "docker", package: "docker.io", fedora: "docker-cli", purpose: "talk to the engines", isRequired: false),
+        HostTool(
+            name: "virsh", package: "libvirt-clients", fedora: "libvirt-client", purpose: "show consoles", isRequired: false),
+        .diskConverter, .xorriso,
+        HostTool(name: "skopeo", package: "skopeo", purpose: "load and build container images", isRequired: false),
     ]
 
     private static let builders = [
-        Tool(
+        HostTool(
             name: "docker-registry", package: "docker-registry", fedora: "docker-distribution", purpose: "build container images",
             isRequired: false),
-        Tool(name: "mmdebstrap", package: "mmdebstrap", purpose: "build images", isRequired: false),
-        Tool(
+        HostTool(name: "mmdebstrap", package: "mmdebstrap", purpose: "build images", isRequired: false),
+        HostTool(
             name: "newuidmap", package: "uidmap", fedora: "shadow-utils", purpose: "build images without root", isRequired: false),
     ]
 

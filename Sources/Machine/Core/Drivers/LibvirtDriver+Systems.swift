@@ -38,7 +38,7 @@ extension LibvirtDriver {
             throw MachineError.failed(
                 "cloud-init has failed in \"\(name)\":\n\(text)" + (isKept ? "" : "\n\(MachineError.keepingAdvice)"))
         }
-        for line in text.split(separator: "\n") { log("Warning: cloud-init: \(line)") }
+        for line in text.split(separator: "\n") { log(LogLine.warning("cloud-init: \(line)")) }
     }
 
     /// Waits until a machine that has booted before accepts logins.
@@ -91,7 +91,7 @@ extension LibvirtDriver {
         let script = ShellScript(PackageResources.refresh_system_sh).text(with: [RandomSeed.make(using: &random)])
         do { try await SSHShell(client: client).check(script, doing: "setting the clock") } catch {
             try Task.checkCancellation()
-            log("Warning: \"\(name)\" continues with the time and the random numbers that it had: \(error)")
+            log(LogLine.warning("\"\(name)\" continues with the time and the random numbers that it had: \(error)"))
         }
     }
 }

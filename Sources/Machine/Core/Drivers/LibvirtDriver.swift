@@ -85,7 +85,8 @@ struct LibvirtDriver: DomainDriver {
             network: networkName, mac: try requireMAC(), store: store.root.path, consoleLog: try pool.consoleLog(of: domainName),
             disks: Array(paths.dropFirst()),
             cards: privateNetworks.map { .init(network: $0.name, mac: $0.card.mac, mtu: $0.card.mtu) },
-            seed: base == nil ? try pool.seed(of: domainName) : nil, hasCorrectSwap: try connection.emulatesSwapCorrectly)
+            seed: base == nil ? try pool.seed(of: domainName) : nil,
+            hasCorrectSwap: try base == nil && connection.emulatesSwapCorrectly)
     }
 
     /// Redefines the domain from the configuration and the cached result of the acceleration check. Takes effect at the machine's

@@ -225,10 +225,10 @@ extension Machine {
         try await SharedFolders(self).startServer()
         // A firewall may have been switched on since the machine was created. The machine runs, so that is no error.
         let firewall = HostFirewall.current
-        if isGuestImage, firewall.hasUFW || firewall.hasFirewalld,
+        if firewall.hasUFW || firewall.hasFirewalld,
             let obstacle = try? await NetworkProbe(machine: self).obstacle()
         {
-            log("Warning: \(obstacle.sentence)")
+            log(LogLine.warning(obstacle.sentence))
         }
         try await provisioner.waitForEngine()
     }

@@ -64,7 +64,8 @@ struct NetworkProbe: Sendable {
     /// Returns the targets that the machine does not reach; nil if it gets no address.
     private func failing(_ targets: [Target]) async throws -> Set<Target>? {
         let shell = try await machine.driver.shell()
-        let script = "perl -e '\(Self.program)' \(targets.map(\.text).joined(separator: " "))"
+        let program = machine.configuration.driver.system == nil ? "perl -e '\(Self.program)'" : Self.programOfSystems
+        let script = "\(program) \(targets.map(\.text).joined(separator: " "))"
         // A machine that boots asks for its address meanwhile, which takes an emulated one long on a busy host.
         let outcome = try await poll(timeout: .seconds(120), every: .seconds(1)) {
             let lines = try await shell.check(script, doing: "trying the network of \"\(machine.name)\"").split(separator: "\n")
@@ -89,6 +90,10 @@ struct NetworkProbe: Sendable {
         }
         1 while wait > 0;
         """#
+
+    /// The same for cloud images, which have a fixed address, and may lack Perl.
+    private static let programOfSystems =
+        #"bash -c 'for to; do timeout 10 bash -c "</dev/tcp/${to/://}" || echo "$to" & done; wait' bash"#
 }
 
 extension DriverConfiguration {

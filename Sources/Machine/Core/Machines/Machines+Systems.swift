@@ -6,9 +6,10 @@ import Processes
 /// Machines that run a cloud image in place of the guest image.
 extension Machines {
     /// Returns the image of a system, after checking that this computer can run it.
-    func image(of system: SystemSource, log: @escaping Log) async throws -> SystemCache.Image {
-        for (program, package) in [("xorriso", "xorriso"), ("qemu-img", "qemu-utils")] where Command.path(of: program) == nil {
-            throw MachineError.preCreateCheck("a cloud image needs the program \(program): install the package \(package)")
+    public func image(of system: SystemSource, log: @escaping Log) async throws -> SystemCache.Image {
+        for tool in [HostTool.xorriso, .diskConverter] where Command.path(of: tool.name) == nil {
+            throw MachineError.preCreateCheck(
+                "a cloud image needs the program \(tool.name): \(tool.installation ?? "install it")")
         }
         if case .published(let publication) = system.origin, publication.needsLevel2, try await !processor(log: log).hasLevel2 {
             throw MachineError.preCreateCheck("\(system) \(BootWatch.level2)")
@@ -66,10 +67,13 @@ extension Machines {
                 hasUserData: request.userData != nil, isKept: request.keepsOnFailure, log: driverLog)
         }
         let machine = machine(configuration, driver: driver, folder: folder)
-        guard request.hasEngine else { return machine }
-        log("Provisioning with \(system)...")
         let provisioner = Provisioner(
             machine: machine, log: log, timeout: request.timeout, removesOnFailure: !request.keepsOnFailure)
+        if request.hasEngine { try await provisioner.ensureRegistry() }
+        // No error, because the system may need nothing of this computer, or have a firewall of its own.
+        if let obstacle = try? await NetworkProbe(machine: machine).obstacle() { driverLog(LogLine.warning(obstacle.sentence)) }
+        guard request.hasEngine else { return machine }
+        log("Provisioning with \(system)...")
         try await Self.explaining("Error running provisioning") {
             try await Customizer(machine: machine, log: driverLog).openPorts()
             try await machine.provision(with: provisioner)

@@ -36,8 +36,8 @@ final class LibvirtHost: Sendable {
 
     /// Makes a small call every ten seconds, as long as the connection is open.
     ///
-    /// On a busy host with libvirt 9.0, a call that ran beside others was executed, but never returned, and both sides were idle. Another
-    /// call makes both look at their queues again.
+    /// In libvirt 9.0, one thread does the input and output of all concurrent calls. It misses the wake-up of a new call that comes just
+    /// before it waits (`virNetClientIOEventLoop`). That call then stays in the queue until the next one.
     private static func keepAwake(_ connection: Connection) {
         Thread.detachNewThread { [weak connection] in
             repeat {

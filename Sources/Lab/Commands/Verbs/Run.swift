@@ -63,8 +63,15 @@ struct Run: LabVerb {
     @Option(help: ArgumentHelp("Run only steps whose name matches this regular expression.", valueName: "pattern"))
     var step: String?
 
-    @Flag(help: "Do not test the typical mistakes that a lesson describes.")
+    @Flag(help: "Do not test the typical mistakes and the alternative solutions that a lesson describes.")
     var noMistakes = false
+
+    @Flag(
+        help: """
+            Change each solution of a lesson in many small ways, and report the variants that its checks accept. Replaces light \
+            machines and their checkpoints after each variant. With --step, all steps run, and only those that match are changed.
+            """)
+    var variants = false
 
     @Flag(help: "Create a checkpoint before each step, named step-1, step-2 and so on. Implies --keep.")
     var checkpointSteps = false
@@ -124,7 +131,7 @@ struct Run: LabVerb {
         let topology = try options.find(lab).topology
         try options.refuseWithinRun(of: topology.name, "run")
         // Single steps need what the others have left.
-        if from == nil, step == nil { try await removeAbandoned(topology.name) }
+        if from == nil, step == nil || variants { try await removeAbandoned(topology.name) }
         let isUp = try options.store.load(topology.name) != nil
         var up = up
         if !isUp, !topology.namesOrchestrator { up.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator() }
@@ -170,9 +177,10 @@ struct Run: LabVerb {
         let printer = ProgressPrinter(file: try options.find(lab).file.shownPath, stream: stream)
         return try await options.withLockedLab(lab, up: up, system: system, progress: printer) { workspace, progress in
             var runner = LabRunner.Options(
-                continues: continues, only: try step.map { try Pattern($0) }, timeout: timeout?.duration,
+                continues: continues, only: variants ? nil : try step.map { try Pattern($0) }, timeout: timeout?.duration,
                 createsCheckpoints: checkpointSteps, failures: failures, scripts: scripts)
             runner.makesMistakes = !noMistakes
+            if variants { runner.variants = try Pattern(step ?? "^") }
             if !command.isEmpty { runner.command = TestCommand(command, printsToErrors: format == .json) { progress.finish() } }
             let options = LabRun.Options(runner: runner, up: up.lab, keepsLab: keep, from: from)
             let github = GitHubReport(workspace, environment: CommandContext.current.environment)

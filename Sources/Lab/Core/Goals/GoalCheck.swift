@@ -113,7 +113,28 @@ struct GoalCheck {
         guard wanted.exists else { return LessonMessage.stillThere(wanted.name) }
         let networks = wanted.networks.isEmpty ? [] : try await ask(goal.manager) { try await $0.networks() }
         if let message = Self.difference(of: service, from: wanted, networks: networks) { return message }
-        return Self.difference(of: try await ask(goal.manager) { try await $0.tasks() }, of: service, from: wanted)
+        guard !wanted.isSpecOnly else { return nil }
+        let tasks = try await ask(goal.manager) { try await $0.tasks() }
+        if let message = Self.difference(of: tasks, of: service, from: wanted) { return message }
+        guard let machines = wanted.nodes else { return nil }
+        let used = Self.machines(of: service, tasks, try await ask(goal.manager) { try await $0.nodes() })
+        return used == Set(machines) ? nil : LessonMessage.nodes(of: wanted.name, used.sorted(), not: machines.sorted())
+    }
+
+    /// Returns the machines on which a service runs, or on which a job has completed.
+    private static func machines(of service: SwarmService, _ tasks: [SwarmTask], _ nodes: [SwarmNode]) -> Set<String> {
+        let isJob = service.spec.mode?.globalJob != nil || service.spec.mode?.replicatedJob != nil
+        let counted = tasks.filter { task in
+            task.serviceID == service.id
+                && (isJob ? task.status.state == "complete" : task.status.state == "running" && task.desiredState == "running")
+        }
+        return Set(nodes.filter { node in counted.contains { $0.nodeID == node.id } }.map(\.hostname))
+    }
+
+    /// Returns the one spelling that all names of an image have in common.
+    private static func canonical(image: String) -> String {
+        let name = image.trimmingPrefix("docker.io/").trimmingPrefix("library/").replacing(#/:latest$/#, with: "")
+        return String(name.replacing(#/^localhost:(?=[0-9]+\/)/#, with: "127.0.0.1:"))
     }
 
     /// Compares the spec.
@@ -127,8 +148,13 @@ struct GoalCheck {
             return LessonMessage.mode(of: name, actualMode.rawValue, not: mode.rawValue)
         }
         let image = String((service.spec.taskTemplate.container?.image ?? "").prefix { $0 != "@" })
-        if let other = wanted.image, ![other, "\(other):latest"].contains(image), other != "\(image):latest" {
+        if let other = wanted.image, canonical(image: other) != canonical(image: image) {
             return LessonMessage.image(of: name, image, not: other)
+        }
+        let container = service.spec.taskTemplate.container
+        let command = ((container?.command ?? []) + (container?.arguments ?? [])).joined(separator: " ")
+        if let other = wanted.command, ![" ", "/"].contains(where: { " \(command) ".contains("\($0)\(other) ") }) {
+            return LessonMessage.command(of: name, command, not: other)
         }
         let ports = (service.endpoint?.ports ?? []).map { "\($0.published ?? 0):\($0.target ?? 0)" }
         if let port = wanted.ports.first(where: { port in !ports.contains { $0 == port || $0.hasSuffix(":\(port)") } }) {

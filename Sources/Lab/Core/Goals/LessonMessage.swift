@@ -10,16 +10,16 @@ enum LessonMessage {
 
     static let notDone = LocalizedText(en: "This is not done yet.", fr: "Ce n'est pas encore fait.")
     static let wrongAnswer = LocalizedText(en: "No. Try another answer.", fr: "Non. Essayez une autre réponse.")
-    static let slowCheck = LocalizedText(
-        en: "The check is waiting for a machine that does not answer.",
-        fr: "La vérification attend une machine qui ne répond pas.")
+    static let slowCheck = LocalizedText(en: "Checking…", fr: "Vérification en cours…")
     static let noQuorum = LocalizedText(
         en: "The managers have no majority, so the swarm answers no questions.",
         fr: "Les managers n'ont pas la majorité : le swarm ne répond donc à aucune question.")
     static let newMachines = LocalizedText(en: "Preparing the machines…", fr: "Préparation des machines…")
     static let solving = LocalizedText(en: "Doing the exercise…", fr: "Exercice en cours…")
 
-    static func repeating(_ title: String) -> LocalizedText { .init(en: "Repeating: \(title)", fr: "Répétition : \(title)") }
+    static func repeating(_ title: String) -> LocalizedText {
+        .init(en: "Repeating: \(title)", fr: "Reprise de l'exercice : \(title)")
+    }
 
     static func failedSolution(_ reason: String) -> LocalizedText {
         .init(
@@ -145,6 +145,22 @@ enum LessonMessage {
         .init(
             en: "`\(name)` has the image \(code(actual)), not `\(wanted)`.",
             fr: "`\(name)` a l'image \(code(actual)), et non `\(wanted)`.")
+    }
+
+    static func command(of name: String, _ actual: String, not wanted: String) -> LocalizedText {
+        .init(
+            en: "`\(name)` does not run \(code(wanted))." + (actual.isEmpty ? "" : " It runs \(code(actual))."),
+            fr: "`\(name)` n'exécute pas \(code(wanted))." + (actual.isEmpty ? "" : " Il exécute \(code(actual))."))
+    }
+
+    static func nodes(of name: String, _ actual: [String], not wanted: [String]) -> LocalizedText {
+        if let other = actual.first(where: { !wanted.contains($0) }).map(code) {
+            return .init(
+                en: "`\(name)` has a task on \(other), where it does not belong.",
+                fr: "`\(name)` a une tâche sur \(other), où il n'a pas sa place.")
+        }
+        let missing = wanted.filter { !actual.contains($0) }.map(code).joined(separator: ", ")
+        return .init(en: "`\(name)` has no task on \(missing).", fr: "`\(name)` n'a pas de tâche sur \(missing).")
     }
 
     static func port(_ wanted: String, of name: String, has ports: [String]) -> LocalizedText {

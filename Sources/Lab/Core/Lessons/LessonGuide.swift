@@ -199,7 +199,7 @@ public actor LessonGuide {
         }
     }
 
-    /// Runs the checks once, and shows what is missing. Returns false if a command has interrupted them.
+    /// Runs the checks, and shows what is missing. Returns false if a command has interrupted them.
     private func isDone(_ exercise: Exercise) async throws -> Bool {
         let (runner, number, before) = (runner, number, values)
         let patience = Duration.seconds(stage.unmet == nil || lab.topology.isLight ? 7 : 40)
@@ -211,7 +211,7 @@ public actor LessonGuide {
         defer { watchdog.cancel() }
         let state = try await interruptibly(.probing) {
             var values = before
-            return (try await runner.firstUnmet(exercise.checks, number: number, values: &values), values)
+            return (try await runner.obstacleToDone(exercise.checks, number: number, values: &values), values)
         }
         guard let (unmet, captured) = state else { return false }
         // Each change of the stage reads the texts of all exercises, and checks run every second.

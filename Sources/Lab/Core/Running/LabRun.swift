@@ -108,6 +108,14 @@ public struct LabRun: Sendable {
 
     /// Refuses a pattern that selects no step, before anything is created.
     private func checkSelection() throws {
+        if let pattern = options.runner.variants {
+            let exercises = lab.topology.steps.filter { $0.exercise?.checks.isEmpty == false && $0.place != nil }.map(\.name)
+            guard exercises.contains(where: pattern.matches) else {
+                throw LabError(
+                    "--variants would try nothing in lab \"\(lab.name)\". Its exercises with a command and a check: "
+                        + (exercises.isEmpty ? "none" : exercises.joined(separator: ", ")))
+            }
+        }
         guard let only = options.runner.only, !lab.topology.steps.contains(where: { only.matches($0.name) }) else { return }
         throw LabError(
             "no step of lab \"\(lab.name)\" matches /\(only.text)/. Its steps: "

@@ -20,8 +20,10 @@ public struct LabRunner: Sendable {
         public var scripts: [URL]
         /// Runs after the steps, in place of scripts.
         public var command: TestCommand?
-        /// Makes the typical mistakes of each exercise before its solution.
+        /// Makes the typical mistakes of each exercise, and does its alternatives, before its solution.
         public var makesMistakes = true
+        /// Tries the variants of the solutions of the steps whose name matches.
+        public var variants: Pattern?
 
         public init(
             continues: Bool = false, only: Pattern? = nil, timeout: Duration? = nil, createsCheckpoints: Bool = false,
@@ -96,6 +98,7 @@ public struct LabRunner: Sendable {
             } else {
                 events(.stepStarted(number: number, of: steps.count, name: step.name))
                 let began = clock.now
+                var misjudged: [Mismatch] = []
                 do {
                     if isTest, scriptStart == nil { scriptStart = ScriptStart(after: runner, values) }
                     if let command = options.command, let position = scriptStart?.position {
@@ -107,6 +110,7 @@ public struct LabRunner: Sendable {
                         } else if options.createsCheckpoints {
                             try await runner.createCheckpoint(before: number, values)
                         }
+                        misjudged = try await tryOtherSolutions(of: step, number: number, &runner, &values)
                         result = try await runner.complete(step, number: number, values: &values, proofs: proofs)
                     }
                     if result.verdict == .passed, let undone = try await FaultList(lab).undoneFaults(since: since) {
@@ -130,6 +134,8 @@ public struct LabRunner: Sendable {
                         skipReason = "the machines stay as step \(number) left them"
                     }
                 }
+                // The solution has passed, so the next exercises can follow.
+                if result.verdict == .passed, !misjudged.isEmpty { result.verdict = .failed(misjudged) }
             }
             result.script = script
             if result.hasFailed, !report.interrupted {
@@ -145,6 +151,17 @@ public struct LabRunner: Sendable {
         await writing?.value
         report.duration = clock.now - start
         return report
+    }
+
+    /// Returns the right solutions that the checks refuse, and the wrong ones that they accept.
+    private func tryOtherSolutions(
+        of step: Step, number: Int, _ runner: inout StepRunner, _ values: inout [String: String]
+    ) async throws -> [Mismatch] {
+        guard var trials = SolutionTrials(of: step, number: number, runner: runner, values: values) else { return [] }
+        defer { (runner, values) = (trials.runner, trials.values) }
+        let refused = proofs.contains(.mistakes) ? try await trials.refusedAlternatives() : []
+        let isChosen = options.variants?.matches(step.name) == true
+        return isChosen ? refused + (try await trials.unlistedVariants()) : refused
     }
 
     /// Parts of an earlier run may have done a selected step already, so it gets none.

@@ -91,11 +91,13 @@ package struct LessonUndo {
         let runner = StepRunner(lab: lab, session: session, deadline: nil)
         var position = position
         var values = lab.values(at: position)
+        let puzzle = lab.topology.steps.dropFirst(number - 1).first?.puzzle
         while position.step + 1 < number {
             let step = lab.topology.steps[position.step]
             let current = position.step + 1
             lab.events(.stepStarted(number: current, of: lab.topology.steps.count, name: step.name))
-            if !step.isProof {
+            // The other puzzles leave the swarm as they find it.
+            if !step.isProof, puzzle == nil || step.puzzle == nil || step.puzzle == puzzle {
                 let result = try await runner.complete(step, number: current, values: &values)
                 // An exercise without checks only shows something, which may look different now.
                 guard result.verdict == .passed || step.exercise?.checks.isEmpty == true else {

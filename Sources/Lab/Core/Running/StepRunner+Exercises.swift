@@ -88,6 +88,15 @@ extension StepRunner {
         return undone.hasFailed ? Mismatch(expected: "\"undo\" of \(name) to succeed", actual: undone.complaint) : nil
     }
 
+    /// Returns nil if all checks hold twice in a row, as "Done" requires.
+    ///
+    /// They run one after the other, so a single round could see some before a command of the learner, and the others after it.
+    /// - Throws: `CancellationError` only.
+    func obstacleToDone(_ checks: [Check], number: Int, values: inout [String: String]) async throws -> UnmetCheck? {
+        if let unmet = try await firstUnmet(checks, number: number, values: &values) { return unmet }
+        return checks.count == 1 ? nil : try await firstUnmet(checks, number: number, values: &values)
+    }
+
     /// Returns the first check that does not hold; nil if all hold. Adds the variables that the checks capture.
     ///
     /// - Throws: `CancellationError` only.

@@ -23,9 +23,13 @@ struct ExerciseReader {
         guard let text = text(reader, "text", with: hasCommand ? Exercise.solutionVariable : nil) else { return nil }
         var exercise = Exercise(text, hints: readHints(), checks: readChecks())
         exercise.mistakes = entries("mistakes", "mistake", keys: LabKeys.mistake).compactMap { readMistake($0, solution) }
+        exercise.alternatives = entries("alternatives", "alternative", keys: LabKeys.alternative).compactMap { entry in
+            readAttempt(entry, solution).map { .init(step: $0.step, undo: $0.undo) }
+        }
+        exercise.acceptedVariants = readAcceptedVariants(of: solution)
         exercise.answers = readAnswers()
         exercise.afterwards = self.text(reader, "afterwards", with: hasCommand ? Exercise.solutionVariable : nil)
-        for key in ["mistakes", "break"] where reader.has(key) && !reader.has("check") {
+        for key in ["mistakes", "alternatives", "accepts", "break"] where reader.has(key) && !reader.has("check") {
             findings.error(reader.keyNode(key), "\"\(key)\" of \(reader.what) needs a \"check\" that notices it")
         }
         let languages = Set(text.languages)
@@ -115,10 +119,18 @@ struct ExerciseReader {
         return answers
     }
 
-    // MARK: Mistakes
+    // MARK: Mistakes and other solutions
 
     private func readMistake(_ entry: MappingReader, _ solution: Step) -> TypicalMistake? {
-        guard entry.require("run"), entry.require("says"), let message = entry.string("says"),
+        guard var attempt = readAttempt(entry, solution), entry.require("says"), let message = entry.string("says")
+        else { return nil }
+        attempt.step.expect = Expectation([ExitExpectation.any])
+        return TypicalMistake(step: attempt.step, message: message, undo: attempt.undo)
+    }
+
+    /// Reads a command that runs in place of the solution, and the one that takes it back.
+    private func readAttempt(_ entry: MappingReader, _ solution: Step) -> (step: Step, undo: Step?)? {
+        guard entry.require("run"),
             let place = entry.has("on") ? steps.readPlace(entry) : solution.place ?? steps.readPlace(entry)
         else { return nil }
         func step(_ key: String) -> Step? {
@@ -126,11 +138,21 @@ struct ExerciseReader {
             steps.checkReferences(command, node)
             return Step(name: entry.what, line: node.mark?.line ?? 0, action: .run(command, on: place), timeout: Self.timeout * 5)
         }
-        guard var mistake = step("run") else { return nil }
-        mistake.expect = Expectation([ExitExpectation.any])
+        guard let attempt = step("run") else { return nil }
         var undo = step("undo")
         undo?.until = Until(within: Self.timeout, every: .seconds(1))
-        return TypicalMistake(step: mistake, message: message, undo: undo)
+        return (attempt, undo)
+    }
+
+    private func readAcceptedVariants(of solution: Step) -> [String] {
+        guard let names = reader.strings("accepts") else { return [] }
+        let known = SolutionVariant.all(of: solution, machines: steps.topology.machines.map(\.name)).map(\.name)
+        for name in names where !known.contains(name) {
+            findings.warning(
+                reader.keyNode("accepts"),
+                "the solution of \(reader.what) has no variant \"\(name)\"; lab run --variants names them")
+        }
+        return names
     }
 
     // MARK: Checks
@@ -178,6 +200,12 @@ struct ExerciseReader {
             var service = SwarmGoal.Service(name: name)
             (service.exists, service.image, service.networks) = (exists, entry.string("image"), entry.strings("networks") ?? [])
             service.mode = entry.choice("mode", SwarmGoal.Service.Mode.self)
+            (service.command, service.isSpecOnly) = (entry.string("command"), entry.bool("specOnly") ?? false)
+            service.nodes = entry.strings("nodes")?.compactMap { steps.machine($0, entry.keyNode("nodes"), entry.what) }
+            if service.isSpecOnly, service.nodes != nil {
+                findings.error(
+                    entry.keyNode("nodes"), "\"nodes\" of \(entry.what) examines the tasks, which \"specOnly\" leaves out")
+            }
             service.replicas = entry.integer("replicas", in: 0...10_000)
             service.ports =
                 entry.parsedEntries("ports") { port in

@@ -22,7 +22,7 @@ enum LabKeys {
             "capture", "onFailure", "timeout", "proof", "files", "text",
         ] + exercise
     /// These need a text.
-    static let exercise = ["hint", "check", "mistakes", "answers", "afterwards", "break"]
+    static let exercise = ["hint", "check", "mistakes", "alternatives", "accepts", "answers", "afterwards", "break"]
     /// A step has at most one of these.
     static let actions = ["run", "deploy", "upgrade", "fault", "wait", "checkpoint", "rewind", "suspend", "resume"]
     static let writes = ["write", "read", "on", "timeout"]
@@ -31,9 +31,10 @@ enum LabKeys {
     static let lesson = ["title", "order", "level", "duration", "goals", "summary"]
     static let check = ["on", "missing", "exists"] + commandCheck + serviceCheck + nodeCheck
     static let commandCheck = ["run", "input", "expect", "capture", "timeout"]
-    static let serviceCheck = ["service", "mode", "image", "replicas", "ports", "networks"]
+    static let serviceCheck = ["service", "mode", "image", "replicas", "ports", "networks", "command", "nodes", "specOnly"]
     static let nodeCheck = ["node", "state", "role", "availability", "labels"]
     static let mistake = ["on", "run", "says", "undo"]
+    static let alternative = ["on", "run", "undo"]
     static let answer = ["text", "right", "why"]
     static let fault = Fault.Verb.allCases.map(\.rawValue) + Fault.Setting.all.map(\.name)
     static let until = ["within", "every"]
@@ -48,6 +49,6 @@ enum LabKeys {
         "fault": fault, "expect": ExpectationReader.keys, "count": CountExpectation.keys, "until": until, "repeat": `repeat`,
         "capture": capture,
         "captureTable": captureTable, "deploy": deploy, "upgrade": upgrade, "provision": provision, "card": card,
-        "lesson": lesson, "mistake": mistake, "answer": answer, "writes": writes,
+        "lesson": lesson, "mistake": mistake, "alternative": alternative, "answer": answer, "writes": writes,
     ]
 }

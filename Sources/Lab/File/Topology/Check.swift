@@ -34,6 +34,12 @@ public struct SwarmGoal: Sendable, Equatable {
         /// `PUBLISHED:TARGET`, or `TARGET` behind any published port.
         public var ports: [String] = []
         public var networks: [String] = []
+        /// Words that the command of its containers must contain.
+        public var command: String?
+        /// The machines that have its tasks, and no others.
+        public var nodes: [String]?
+        /// True if its tasks need not run.
+        public var isSpecOnly = false
 
         public init(name: String) { self.name = name }
     }

@@ -8,6 +8,15 @@ public struct Exercise: Sendable, Equatable {
         public var why: LocalizedText?
     }
 
+    /// Another right solution, with which `lab run` proves that the checks ask for the result.
+    public struct Alternative: Sendable, Equatable {
+        public var step: Step
+        /// Returns to the start of the exercise; nil if `lab` has to do that.
+        public var undo: Step?
+
+        var steps: [Step] { [step] + [undo].compactMap(\.self) }
+    }
+
     /// Markdown. `${run}` stands for the command of the solution.
     public var text: LocalizedText
     /// Revealed one by one.
@@ -15,6 +24,9 @@ public struct Exercise: Sendable, Equatable {
     /// The exercise is done when all of them hold. Without checks and answers, the learner decides.
     public var checks: [Check]
     public var mistakes: [TypicalMistake] = []
+    public var alternatives: [Alternative] = []
+    /// The names of the ``SolutionVariant``s that are right.
+    public var acceptedVariants: [String] = []
     /// The exercise is done when the learner has chosen a right one.
     public var answers: [Answer] = []
     /// Markdown that appears when the exercise is done.
@@ -40,7 +52,7 @@ public struct Exercise: Sendable, Equatable {
     package var references: [String] {
         let texts = ([text] + otherTexts).flatMap(\.versions).map(\.text)
         return texts.flatMap { VariableText($0).references }.filter { $0 != Self.solutionVariable }
-            + (checks.map(\.probe) + mistakes.flatMap(\.steps)).flatMap(\.references)
+            + (checks.map(\.probe) + mistakes.flatMap(\.steps) + alternatives.flatMap(\.steps)).flatMap(\.references)
     }
 }
 

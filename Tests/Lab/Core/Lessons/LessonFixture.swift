@@ -4,7 +4,7 @@ import Testing
 
 @testable import LabCore
 
-/// A lesson on machines in memory that remember what was created on them: `create X`, `remove X` and `list X`.
+/// A lesson on machines in memory that remember what was created on them: `create X`, `remove X`, `list X` and `clear`.
 final class LessonFixture: Sendable {
     static let lesson = """
         name: t
@@ -41,6 +41,7 @@ final class LessonFixture: Sendable {
             FakeFleet { _, command in
                 let words = command.split(separator: " ").map(String.init)
                 let exists = objects.names.withLock { names in
+                    if words.first == "clear" { names = [] }
                     if words.first == "create" { names.insert(words[1]) }
                     if words.first == "remove" { names.remove(words[1]) }
                     return words.count > 1 && names.contains(words[1])

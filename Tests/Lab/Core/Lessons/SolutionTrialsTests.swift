@@ -1,0 +1,83 @@
+import LabFakes
+import Synchronization
+import Testing
+
+@testable import LabCore
+@testable import LabFile
+
+@Suite(.timeLimit(.minutes(5))) struct SolutionTrialsTests {
+    /// Returns what `lab run` says about an exercise whose checks ignore the option of its solution.
+    private func complaint(_ keys: String, variants: Bool = false) async throws -> String {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        var lab = try lesson.lab.workspace(
+            """
+            name: t
+            machines: {a: {role: none}}
+            steps:
+              - {on: a, run: clear}
+              - {text: x, on: a, run: create one --force, timeout: 2s, check: {on: a, run: list one, missing: none}, \(keys)}
+              - {on: a, run: list one}
+            """)
+        lab.topology.isLight = true
+        _ = try await LabUp(lab).run()
+        var options = LabRunner.Options()
+        options.variants = variants ? try Pattern("^") : nil
+        let results = try await LabRunner(lab, options: options).run().results
+        guard case .failed(let reasons) = results[1].verdict else { return results[1].hasFailed ? results[1].complaint : "" }
+        #expect(results[2].verdict == .passed, "the lesson goes on")
+        return reasons.map(\.expected).joined(separator: ", ")
+    }
+
+    @Test(arguments: [
+        ("run: create one again, undo: remove one", ""),
+        ("run: create one again", ""),
+        ("run: create another", "the checks to accept alternative 1 of step 2"),
+        ("run: list nothing", "alternative 1 of step 2 to succeed"),
+        ("run: create one, undo: remove another", #"the exercise is still done after "undo" of alternative 1 of step 2"#),
+    ])
+    func `a run proves other right solutions`(alternative: String, expected: String) async throws {
+        #expect(try await complaint("alternatives: [{\(alternative)}]") == expected)
+    }
+
+    @Test func `a variant that gets Done is reported, unless it is listed as right`() async throws {
+        #expect(try await complaint("hint: h") == "")
+        #expect(try await complaint("hint: h", variants: true) == #"a check to refuse the variant "without --force""#)
+        #expect(try await complaint("accepts: without --force", variants: true) == "")
+    }
+
+    @Test func `a search that would try nothing is refused`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        var runner = LabRunner.Options()
+        runner.variants = try Pattern("look")
+        let run = LabRun(try lesson.lab.workspace(LessonFixture.lesson), options: .init(runner: runner))
+        let error = await #expect(throws: LabError.self) { try await run.run() }
+        #expect(error?.description.hasSuffix("a check: one, two") == true)
+    }
+
+    @Test func `Done is not put together from two moments`() async throws {
+        // The learner replaces the old object by the new one just after the first check has seen it.
+        let present = Mutex("old")
+        let fixture = LabFixture(
+            FakeFleet { _, command in
+                let seen = present.withLock { present in
+                    defer { if command == "old" { present = "new" } }
+                    return present
+                }
+                return CommandResult(status: ["old", "new"].contains(command) && command != seen ? 1 : 0, stdout: "")
+            })
+        defer { fixture.end() }
+        let text = """
+            name: t
+            machines: {a: {role: none}}
+            steps: [{text: x, check: [{on: a, run: old, missing: keep the old one}, {on: a, run: new, missing: add a new one}]}]
+            """
+        _ = try await fixture.up(text)
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        try await lesson.learn(in: fixture.workspace(text)) { _ in
+            try await lesson.wait("the refusal") { $0.missing == "keep the old one" }
+        }
+    }
+}

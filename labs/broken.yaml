@@ -98,10 +98,12 @@ x-hints: &hints
     - "Are all nodes and all tasks there? `docker node ls`, `docker service ls`"
     - "What do the tasks say? `docker service ps --no-trunc web api db`, `docker service logs --tail 20 web`"
     - "If all of that looks well, ask each node with `curl`, and compare the machines: firewall, network card, `docker info`."
+    - "If it works, but would not for long: what does a machine load when it starts? See `/etc/iptables`, `/etc/sysctl.d` and `/etc/systemd/network`."
   fr:
     - "Tous les nœuds et toutes les tâches sont-ils là ? `docker node ls`, `docker service ls`"
     - "Que disent les tâches ? `docker service ps --no-trunc web api db`, `docker service logs --tail 20 web`"
     - "Si tout cela semble correct, interrogez chaque nœud avec `curl`, et comparez les machines : pare-feu, carte réseau, `docker info`."
+    - "Si cela fonctionne, mais pas pour longtemps : que charge une machine à son démarrage ? Voyez `/etc/iptables`, `/etc/sysctl.d` et `/etc/systemd/network`."
 
 x-checks: &healthy
   - on: manager-1
@@ -137,6 +139,31 @@ x-checks: &healthy
     missing: {en: Not every request to every node gets its whole answer., fr: Toutes les requêtes à tous les nœuds n'obtiennent pas leur réponse complète.}
   - expect: {http: {url: "http://${machine.manager-1.ip}:8080/", contains: "orders: ${orders}"}}
     missing: {en: The shop does not show its orders., fr: La boutique n'affiche pas ses commandes.}
+  - on: manager-1
+    run: ssh ${worker} sudo sh
+    input: |
+      if systemctl is-enabled --quiet firewall; then
+        for port in 4789 2377; do grep -s -m 1 "^-.*--dport $port" /etc/iptables/rules.v4 | grep DROP; done
+      fi
+      cat /etc/sysctl.d/*.conf | grep '^net.ipv4.ip_forward' | tail -n 1 | grep '= *0'
+      grep -hs '^MTUBytes' /etc/systemd/network/*eth0.network.d/*.conf | grep -v '= *1500'
+      echo examined
+    expect: {stdout: examined}
+    missing:
+      en: It works now, but the cause is still in the saved settings of a machine. It will return when they are loaded again.
+      fr: Cela fonctionne, mais la cause est toujours dans les réglages enregistrés d'une machine. Elle reviendra à leur prochain chargement.
+
+x-firewall: &firewall
+  on: manager-1
+  run: ssh ${worker} 'sudo tee /etc/systemd/system/firewall.service && sudo systemctl daemon-reload && sudo systemctl enable --now firewall'
+  input: |
+    [Unit]
+    Description=The saved rules of the firewall
+    [Service]
+    Type=oneshot
+    ExecStart=iptables-restore --wait --noflush /etc/iptables/rules.v4
+    [Install]
+    WantedBy=multi-user.target
 
 steps:
   - name: take orders
@@ -159,27 +186,31 @@ steps:
   - name: a closed port 4789
     break:
       - on: manager-1
-        run: echo 'iptables -I INPUT -p udp --dport 4789 -j DROP' | ssh ${worker} 'sudo tee /var/lib/boot2docker/bootlocal.sh | sudo sh'
+        run: printf '%s\n' '*filter' '-I INPUT -p udp --dport 4789 -j DROP' COMMIT | ssh ${worker} 'sudo mkdir -p /etc/iptables && sudo tee /etc/iptables/rules.v4'
+      - *firewall
     text: *some
     hint: *hints
     check: *healthy
     on: manager-1
     run: |-
       ssh ${worker} sudo iptables -D INPUT -p udp --dport 4789 -j DROP
-      ssh ${worker} sudo rm /var/lib/boot2docker/bootlocal.sh
+      ssh ${worker} sudo sed -i /4789/d /etc/iptables/rules.v4
     mistakes:
       - run: docker node update --availability drain ${worker}
         says: five working nodes
         undo: docker node update --availability active ${worker}
+      - run: ssh ${worker} sudo iptables -I INPUT -p udp --dport 4789 -j ACCEPT
+        says: still in the saved settings
+        undo: ssh ${worker} sudo iptables -D INPUT -p udp --dport 4789 -j ACCEPT
     afterwards:
       en: |
         **The cause.** The firewall of `${worker}` dropped UDP port 4789, which carries the overlay networks.
-        `/var/lib/boot2docker/bootlocal.sh` repeats that at each start.
+        The unit `firewall` loads that rule from `/etc/iptables/rules.v4` at each start.
 
         **The shortest way.** All nodes and tasks look well, but requests that cross one node fail: `sudo iptables -S INPUT` there.
       fr: |
         **La cause.** Le pare-feu de `${worker}` bloquait le port UDP 4789, qui transporte les réseaux overlay.
-        `/var/lib/boot2docker/bootlocal.sh` le répète à chaque démarrage.
+        L'unité `firewall` charge cette règle depuis `/etc/iptables/rules.v4` à chaque démarrage.
 
         **Le plus court chemin.** Tous les nœuds et toutes les tâches semblent en ordre, mais les requêtes qui traversent un nœud échouent :
         `sudo iptables -S INPUT` sur celui-ci.
@@ -272,26 +303,34 @@ steps:
           [Install]
           WantedBy=multi-user.target
       - on: manager-1
-        run: echo 'ip link set eth0 mtu 1280' | ssh ${worker} 'sudo tee /var/lib/boot2docker/bootlocal.sh | sudo sh'
+        run: ssh ${worker} sudo sh -e
+        input: |
+          for file in /etc/systemd/network/*eth0.network; do
+            mkdir -p $file.d
+            printf '[Link]\nMTUBytes=1280\n' >$file.d/mtu.conf
+          done
+          ip link set eth0 mtu 1280
     text: *large
     hint: *hints
     check: *healthy
     on: manager-1
     run: |-
       ssh ${worker} sudo ip link set eth0 mtu 1500
-      ssh ${worker} sudo rm /var/lib/boot2docker/bootlocal.sh
+      ssh ${worker} 'sudo rm /etc/systemd/network/*/mtu.conf'
     mistakes:
       - run: docker service update --detach --force web
         says: gets its whole answer
+      - run: ssh ${worker} sudo ip link set eth0 mtu 1500
+        says: still in the saved settings
     afterwards:
       en: |
         **The cause.** The card of `${worker}` had an MTU of 1280, all others 1500. Full packets of the overlay networks did not fit.
-        `/var/lib/boot2docker/bootlocal.sh` repeats that at each start.
+        A file `mtu.conf` in `/etc/systemd/network` sets it at each start.
 
         **The shortest way.** Small answers arrive and large ones do not: compare `ip link show eth0` on all nodes.
       fr: |
         **La cause.** La carte de `${worker}` avait un MTU de 1280, toutes les autres de 1500. Les paquets pleins des réseaux overlay n'y
-        passaient pas. `/var/lib/boot2docker/bootlocal.sh` le répète à chaque démarrage.
+        passaient pas. Un fichier `mtu.conf` dans `/etc/systemd/network` le règle à chaque démarrage.
 
         **Le plus court chemin.** Les petites réponses arrivent, les grandes non : comparez `ip link show eth0` sur tous les nœuds.
 
@@ -323,26 +362,27 @@ steps:
   - name: a closed port 2377
     break:
       - on: manager-1
-        run: echo 'iptables -I OUTPUT -p tcp --dport 2377 -j DROP' | ssh ${worker} 'sudo tee /var/lib/boot2docker/bootlocal.sh | sudo sh'
+        run: printf '%s\n' '*filter' '-I OUTPUT -p tcp --dport 2377 -j DROP' COMMIT | ssh ${worker} 'sudo mkdir -p /etc/iptables && sudo tee /etc/iptables/rules.v4'
+      - *firewall
     text: *alarm
     hint: *hints
     check: *healthy
     on: manager-1
     run: |-
       ssh ${worker} sudo iptables -D OUTPUT -p tcp --dport 2377 -j DROP
-      ssh ${worker} sudo rm /var/lib/boot2docker/bootlocal.sh
+      ssh ${worker} sudo sed -i /2377/d /etc/iptables/rules.v4
     mistakes:
       - run: docker node update --availability active ${worker}
         says: five working nodes
     afterwards:
       en: |
-        **The cause.** The firewall of `${worker}` kept it from port 2377 of the managers. `/var/lib/boot2docker/bootlocal.sh` repeats that
-        at each start.
+        **The cause.** The firewall of `${worker}` kept it from port 2377 of the managers. The unit `firewall` loads that rule from
+        `/etc/iptables/rules.v4` at each start.
 
         **The shortest way.** The node is `Down` although it runs: `nc -zw2 manager-1 2377` there, then `sudo iptables -S`.
       fr: |
-        **La cause.** Le pare-feu de `${worker}` l'empêchait d'atteindre le port 2377 des managers. `/var/lib/boot2docker/bootlocal.sh` le
-        répète à chaque démarrage.
+        **La cause.** Le pare-feu de `${worker}` l'empêchait d'atteindre le port 2377 des managers. L'unité `firewall` charge cette règle
+        depuis `/etc/iptables/rules.v4` à chaque démarrage.
 
         **Le plus court chemin.** Le nœud est `Down` alors qu'il tourne : `nc -zw2 manager-1 2377` sur celui-ci, puis `sudo iptables -S`.
 
@@ -529,25 +569,29 @@ steps:
   - name: no forwarding
     break:
       - on: manager-1
-        run: echo 'sysctl net.ipv4.ip_forward=0' | ssh ${worker} 'sudo tee /var/lib/boot2docker/bootlocal.sh | sudo sh'
+        run: echo 'net.ipv4.ip_forward = 0' | ssh ${worker} 'sudo tee /etc/sysctl.d/90-hardening.conf | sudo sysctl --load=-'
     text: *some
     hint: *hints
     check: *healthy
     on: manager-1
     run: |-
       ssh ${worker} sudo sysctl net.ipv4.ip_forward=1
-      ssh ${worker} sudo rm /var/lib/boot2docker/bootlocal.sh
+      ssh ${worker} sudo rm /etc/sysctl.d/90-hardening.conf
     mistakes:
       - run: ssh ${worker} sudo iptables -I INPUT -p tcp --dport 8080 -j ACCEPT
         says: gets its whole answer
+      - run: ssh ${worker} sudo sysctl net.ipv4.ip_forward=1
+        says: still in the saved settings
     afterwards:
       en: |
-        **The cause.** `${worker}` no longer forwarded packets. `/var/lib/boot2docker/bootlocal.sh` repeats that at each start.
+        **The cause.** `${worker}` no longer forwarded packets, because of `/etc/sysctl.d/90-hardening.conf`. Docker switches forwarding on
+        when it starts, but each `sysctl --system` switches it off again.
 
         **The shortest way.** One node does not answer at port 8080. `docker info` warns there, and `sysctl net.ipv4.ip_forward` confirms
         it.
       fr: |
-        **La cause.** `${worker}` ne transférait plus les paquets. `/var/lib/boot2docker/bootlocal.sh` le répète à chaque démarrage.
+        **La cause.** `${worker}` ne transférait plus les paquets, à cause de `/etc/sysctl.d/90-hardening.conf`. Docker active le transfert
+        à son démarrage, mais chaque `sysctl --system` le désactive de nouveau.
 
         **Le plus court chemin.** Un nœud ne répond pas sur le port 8080. `docker info` y affiche un avertissement, que `sysctl
         net.ipv4.ip_forward` confirme.

@@ -82,7 +82,7 @@ steps:
         Then look at http://${machine.manager-1.ip}:8080/.
       fr: |
         # La première commande
-        Écrivez une commande dans le volume, en passant par le conteneur de `worker-1` :
+        Écrivez une commande client dans le volume, en passant par le conteneur de `worker-1` :
 
         ${run}
 
@@ -133,7 +133,7 @@ steps:
         # Où sont les commandes ?
         Un collègue vient de déplacer le service, et http://${machine.manager-1.ip}:8080/ n'affiche plus de commandes. Faites-les revenir.
     hint:
-      en: ["Nothing is lost: `docker volume ls` on `worker-1`.", "Exchange the constraint of the service, or take the last update back."]
+      en: ["Nothing is lost: `docker volume ls` on `worker-1`.", "Replace the constraint of the service, or roll the last update back."]
       fr: ["Rien n'est perdu : `docker volume ls` sur `worker-1`.", "Échangez la contrainte du service, ou annulez la dernière mise à jour."]
     on: manager-1
     run: docker service update --detach --constraint-rm node.hostname==manager-1 --constraint-add node.hostname==worker-1 shop

@@ -23,7 +23,7 @@ lesson:
       * An image that you build is only on that machine. The other nodes pull it from a **registry**, whose address begins its name.
     fr: |
       * Un service est relancé quand il se termine. Un **job** est achevé.
-      * Une image que vous construisez n'est que sur cette machine. Les autres nœuds la tirent d'un **registre**, dont l'adresse commence son nom.
+      * Une image que vous construisez n'est que sur cette machine. Les autres nœuds la tirent d'un **registre**, dont l'adresse figure au début du nom de l'image.
 
 standIns: true
 strict: true
@@ -50,8 +50,11 @@ steps:
       fr: ["`docker service create --help` liste les modes.", "`--replicas` est le nombre d'exécutions."]
     on: manager-1
     run: docker service create --name report --mode replicated-job --replicas 3 busybox echo done
-    check: {service: report, mode: replicated-job, replicas: 3}
+    check: {service: report, mode: replicated-job, image: busybox, command: echo done, replicas: 3}
+    alternatives:
+      - {run: "docker service create --name report --mode replicated-job --replicas 3 --max-concurrent 1 library/busybox:latest sh -c 'echo done'", undo: docker service rm report}
     mistakes:
+      - {run: docker service create --detach --name report --mode replicated-job --replicas 3 busybox true, says: does not run `echo done`, undo: docker service rm report}
       - {run: docker service create --detach --name report --replicas 3 busybox echo done, says: "is `replicated`, not `replicated-job`", undo: docker service rm report}
     afterwards:
       en: "`docker service logs report` has the output of all three."
@@ -75,8 +78,13 @@ steps:
     hint: {en: There is a fourth mode., fr: Il existe un quatrième mode.}
     on: manager-1
     run: docker service create --name inventory --mode global-job busybox uname -a
-    check: {service: inventory, mode: global-job}
+    check: {service: inventory, mode: global-job, image: busybox, command: uname -a, nodes: [manager-1, worker-1]}
+    alternatives:
+      - {run: docker service create --detach --name inventory --mode global-job --entrypoint uname busybox -a, undo: docker service rm inventory}
     mistakes:
+      - run: docker service create --detach --name inventory --mode global-job --constraint node.role==manager busybox uname -a
+        says: has no task on `worker-1`
+        undo: docker service rm inventory
       - {run: docker service create --detach --name inventory --mode global busybox uname -a, says: "is `global`, not `global-job`", undo: docker service rm inventory}
 
   - name: fetch the base image
@@ -99,10 +107,17 @@ steps:
     on: manager-1
     run: docker build -t myshop:1 myshop
     check:
-      on: manager-1
-      run: docker image inspect myshop:1
-      missing: {en: "`manager-1` has no image `myshop` with the tag `1`.", fr: "`manager-1` n'a pas d'image `myshop` avec le tag `1`."}
+      - on: manager-1
+        run: docker image inspect myshop:1
+        missing: {en: "`manager-1` has no image `myshop` with the tag `1`.", fr: "`manager-1` n'a pas d'image `myshop` avec le tag `1`."}
+      - on: manager-1
+        run: docker image inspect --format '{{json .Config.Env}}' myshop:1
+        expect: {stdout: {contains: MESSAGE=}}
+        missing: {en: "`myshop:1` was not built from this `Dockerfile`.", fr: "`myshop:1` n'a pas été construite à partir de ce `Dockerfile`."}
+    alternatives:
+      - {run: docker build -t draft - <myshop/Dockerfile && docker tag draft myshop:1, undo: docker image rm myshop:1 draft}
     mistakes:
+      - {run: docker tag swarmlab/shop:2 myshop:1, says: was not built from, undo: docker image rm myshop:1}
       - {run: docker build -t myshop myshop, says: with the tag `1`}
 
   - name: where a built image is
@@ -147,7 +162,9 @@ steps:
     hint: {en: "Name both ports: `5000:5000`.", fr: "Indiquez les deux ports : `5000:5000`."}
     on: manager-1
     run: docker service create --name registry --publish 5000:5000 registry:2
-    check: {service: registry, ports: "5000:5000", replicas: 1}
+    check: {service: registry, image: "registry:2", ports: "5000:5000", replicas: 1}
+    alternatives:
+      - {run: "docker service create --name registry --publish published=5000,target=5000 --constraint node.role==worker registry:2", undo: docker service rm registry}
     mistakes:
       - {run: "docker service create --detach --name registry --publish 5000 registry:2", says: "does not publish `5000:5000`", undo: docker service rm registry}
 
@@ -168,11 +185,20 @@ steps:
       docker push 127.0.0.1:5000/myshop:1
     check:
       - on: manager-1
-        run: docker image inspect 127.0.0.1:5000/myshop:1
-        missing: {en: No image has a name with the address of the registry yet., fr: Aucune image n'a encore de nom avec l'adresse du registre.}
+        run: curl -sm 5 127.0.0.1:5000/v2/myshop/tags/list | grep '"1"' || docker image ls --format '{{.Repository}}' | grep ':5000/myshop$'
+        missing:
+          en: The registry has no `myshop`, and no image has that name behind the address of the registry yet.
+          fr: Le registre n'a pas de `myshop`, et aucune image ne porte encore ce nom précédé de l'adresse du registre.
+      - on: manager-1
+        run: curl -sm 5 127.0.0.1:5000/v2/myshop/tags/list | grep '"1"' || docker image ls --format '{{.Repository}}:{{.Tag}}' | grep ':5000/myshop:1$'
+        missing: {en: "The address is right, but the tag is not `1`.", fr: "L'adresse est la bonne, mais le tag n'est pas `1`."}
       - expect: {http: {url: "http://${machine.manager-1.ip}:5000/v2/myshop/tags/list", contains: '"1"', timeout: 5s}}
         missing: {en: "The name is right, but the registry does not have the image.", fr: "Le nom est le bon, mais le registre n'a pas l'image."}
+    alternatives:
+      - run: docker tag myshop:1 localhost:5000/myshop:1 && docker push localhost:5000/myshop:1 && docker image rm localhost:5000/myshop:1
+        undo: docker service update --force --update-monitor 1s registry
     mistakes:
+      - {run: "docker tag myshop:1 127.0.0.1:5000/myshop", says: the tag is not `1`}
       - {run: "docker tag myshop:1 127.0.0.1:5000/myshop:1", says: the registry does not have the image}
 
   - name: run it on all nodes
@@ -187,6 +213,8 @@ steps:
     on: manager-1
     run: docker service create --name myshop --mode global --publish 8080:80 127.0.0.1:5000/myshop:1
     check: {service: myshop, mode: global, image: "127.0.0.1:5000/myshop:1", ports: "8080:80", replicas: 2}
+    alternatives:
+      - {run: "docker service create --name myshop --mode global --publish 8080:80 localhost:5000/myshop:1", undo: docker service rm myshop}
     mistakes:
       - {run: "docker service create --detach --no-resolve-image --name myshop --mode global myshop:1", says: "has the image `myshop:1`", undo: docker service rm myshop}
     afterwards:

@@ -23,11 +23,11 @@ lesson:
     en: |
       * `ingress` opens a port on every node, `host` only beside the task.
       * Services reach each other only in a common network.
-      * Nodes need 2377/tcp (orders), 7946/tcp and udp (news), and 4789/udp (the containers' packets).
+      * Nodes need 2377/tcp (orders), 7946/tcp and udp (discovery of nodes), and 4789/udp (the containers' packets).
     fr: |
-      * `ingress` ouvre un port sur chaque nœud, `host` seulement auprès de la tâche.
+      * `ingress` ouvre un port sur chaque nœud, `host` seulement sur le nœud de la tâche.
       * Les services ne communiquent que dans un réseau commun.
-      * Les nœuds ont besoin de 2377/tcp (ordres), 7946/tcp et udp (nouvelles), et 4789/udp (paquets des conteneurs).
+      * Les nœuds ont besoin de 2377/tcp (ordres), 7946/tcp et udp (découverte des nœuds), et 4789/udp (paquets des conteneurs).
 
 standIns: true
 strict: true
@@ -43,7 +43,7 @@ steps:
         # Any door
         ![A request to manager-1 travels through the overlay network to the task on worker-1](diagrams/networking.svg)
 
-        Create `web` from `swarmlab/shop:1`, with the constraint `node.role==worker`. It listens on port 80. Customers shall reach it
+        Create `web` from `swarmlab/shop:1`, with the constraint `node.role==worker`. It listens on port 80. Customers must reach it
         at port 8080 of *every* node.
       fr: |
         # Par n'importe quelle porte
@@ -55,15 +55,20 @@ steps:
     on: manager-1
     run: docker service create --name web --constraint node.role==worker --publish 8080:80 swarmlab/shop:1
     check:
-      - {service: web, ports: "8080:80"}
+      - {service: web, image: "swarmlab/shop:1", ports: "8080:80", specOnly: true}
       - &on-worker
         on: manager-1
         run: docker service inspect --format '{{json .Spec.TaskTemplate.Placement}}' web
-        expect: {stdout: {pattern: 'node\.role *== *worker'}}
+        expect: &workers {stdout: {pattern: 'node\.role *== *worker *"'}}
         missing: {en: "`web` is not bound to the workers.", fr: "`web` n'est pas lié aux workers."}
+      - {service: web}
       - expect: &mesh {http: {url: "http://${machine.manager-1.ip}:8080/", contains: Shop 1, timeout: 3s}}
         missing: {en: Port 8080 of `manager-1` does not answer., fr: Le port 8080 de `manager-1` ne répond pas.}
+    alternatives:
+      - run: docker service create --detach --name web --mode global --constraint 'node.role == worker' --publish published=8080,target=80 swarmlab/shop:1
+        undo: docker service rm web
     mistakes:
+      - {run: "docker service create --detach --name web --constraint node.role==workers --publish 8080:80 swarmlab/shop:1", says: not bound to the workers, undo: docker service rm web}
       - {run: "docker service create --detach --name web --publish 80:8080 swarmlab/shop:1", says: "It publishes `80:8080`", undo: docker service rm web}
     afterwards:
       en: "http://${machine.manager-1.ip}:8080/ answers, although no task runs there. This mode is called **ingress**."
@@ -83,12 +88,21 @@ steps:
     on: manager-1
     run: docker service create --name direct --constraint node.role==worker --publish mode=host,published=8081,target=80 swarmlab/shop:1
     check:
-      - {service: direct, ports: "8081:80"}
+      - {service: direct, image: "swarmlab/shop:1", ports: "8081:80", specOnly: true}
       - on: manager-1
         run: docker service inspect --format '{{(index .Spec.EndpointSpec.Ports 0).PublishMode}}' direct
         expect: {stdout: host}
         missing: {en: "The port of `direct` has the mode `${output}`.", fr: "Le port de `direct` est en mode `${output}`."}
+      - on: manager-1
+        run: docker service inspect --format '{{json .Spec.TaskTemplate.Placement}}' direct
+        expect: *workers
+        missing: {en: "`direct` is not bound to the workers, as `web` is.", fr: "`direct` n'est pas lié aux workers, comme l'est `web`."}
+      - {service: direct}
+    alternatives:
+      - run: docker service create --detach --name direct --mode global --constraint node.role==worker -p target=80,published=8081,mode=host swarmlab/shop:1
+        undo: docker service rm direct
     mistakes:
+      - {run: "docker service create --detach --name direct --publish mode=host,published=8081,target=80 swarmlab/shop:1", says: not bound to the workers, undo: docker service rm direct}
       - {run: "docker service create --detach --name direct --publish 8081:80 swarmlab/shop:1", says: has the mode `ingress`, undo: docker service rm direct}
     afterwards:
       en: Only the node with the task answers at port 8081. Try both with `curl`.
@@ -141,6 +155,8 @@ steps:
       - on: manager-1
         run: docker exec $(docker ps -q -f name=tool) wget -q -T 3 -O - http://api/
         missing: {en: "`tool` does not reach `api`.", fr: "`tool` n'atteint pas `api`."}
+    alternatives:
+      - {run: docker service update --detach --network-add front api, undo: docker service update --detach --network-rm front api}
     mistakes:
       - {run: "docker service update --detach --publish-add 8082:80 api", says: everybody reaches it, undo: docker service update --detach --publish-rm 80 api}
 
@@ -185,6 +201,9 @@ steps:
         run: *lookup
         expect: {distinct: {pattern: '^Address.*[: \t](10\.[0-9.]+)$', exactly: 2}}
         missing: {en: "For `tool`, the name does not have two addresses yet.", fr: "Pour `tool`, le nom n'a pas encore deux adresses."}
+    alternatives:
+      - run: docker service rm api && docker service create --detach --name api --replicas 2 --network back --endpoint-mode dnsrr swarmlab/shop:2
+        undo: docker service update --detach --endpoint-mode vip api
     mistakes:
       - {run: docker service update --detach --endpoint-mode dnsrr tool, says: not to the one that asks}
 
@@ -213,16 +232,27 @@ steps:
     run: sudo iptables -I INPUT -p udp --dport 4789 -j ACCEPT
     check:
       - on: worker-1
-        run: sudo iptables -S INPUT
-        expect: {stdout: {contains: "--dport 1024:9999 -j DROP"}}
-        missing: {en: The firewall is gone., fr: Le pare-feu a disparu.}
+        run: |-
+          timeout 60 nc -dul 4790 &
+          ssh manager-1 'echo open | nc -uw 1 ${machine.worker-1.ip} 4790'
+          kill $!
+        expect: {stdout: {lacks: open}}
+        missing: {en: "The firewall also lets packets through that the swarm does not need.", fr: "Le pare-feu laisse aussi passer des paquets dont le swarm n'a pas besoin."}
       - on: worker-1
         run: sudo iptables -S INPUT | grep -e 'udp.*4789' || ! sudo iptables -S INPUT | grep 'tcp.*4789'
         missing: {en: "The number is right, but these packets are not TCP.", fr: "Le numéro est le bon, mais ces paquets ne sont pas du TCP."}
       - *on-worker
       - expect: *mesh
         missing: {en: Port 8080 of `manager-1` does not answer., fr: Le port 8080 de `manager-1` ne répond pas.}
+    alternatives:
+      - run: |-
+          sudo iptables -A INPUT -i eth0 -p udp -m multiport --dports 1024:4788,4790:9999 -j DROP
+          sudo iptables -D INPUT -i eth0 -p udp --dport 1024:9999 -j DROP
+        undo: |-
+          sudo iptables -A INPUT -i eth0 -p udp --dport 1024:9999 -j DROP
+          sudo iptables -D INPUT -i eth0 -p udp -m multiport --dports 1024:4788,4790:9999 -j DROP
     mistakes:
+      - {run: sudo iptables -I INPUT -j ACCEPT, says: does not need, undo: sudo iptables -D INPUT -j ACCEPT}
       - {run: sudo iptables -I INPUT -p tcp --dport 4789 -j ACCEPT, says: are not TCP}
 
   - name: why the node was ready

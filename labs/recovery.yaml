@@ -73,13 +73,20 @@ steps:
       sudo systemctl start docker
     check:
       - on: manager-3
-        run: sudo tar tf swarm.tgz
-        expect: {stdout: {lines: {atLeast: 5}}}
+        run: for folder in $(sudo find /var/lib/docker/swarm/ -mindepth 1 -maxdepth 1 -type d ! -empty -printf '%f '); do sudo tar tf swarm.tgz | grep -E "(^|/)$folder/."; done
+        expect: {stdout: {lines: {atLeast: 1}}}
         missing:
           en: "`manager-3` has no `swarm.tgz` with the files of the swarm. Only root can read them."
           fr: "`manager-3` n'a pas de `swarm.tgz` avec les fichiers du swarm. Seul root peut les lire."
       - {node: manager-3, role: manager}
+      - on: manager-3
+        run: test "$(date +%s -d "$(systemctl show --value -p ActiveEnterTimestamp docker)")" -gt "$(docker node inspect -f '{{.CreatedAt.Unix}}' self)"
+        missing:
+          en: The unit `docker` has run all the time, so the files may have changed while they were packed.
+          fr: L'unité `docker` n'a jamais été arrêtée, les fichiers ont donc pu changer pendant l'archivage.
     mistakes:
+      - {run: "sudo tar czf swarm.tgz /var/lib/docker/swarm", says: has run all the time, undo: sudo rm swarm.tgz}
+      - {run: "sudo tar czf swarm.tgz /etc/ssh", says: with the files of the swarm, undo: sudo rm swarm.tgz}
       - {run: "tar czf swarm.tgz /var/lib/docker/swarm", says: Only root can read them}
     afterwards:
       en: A backup on the same machine is lost with it. And it contains all keys, so keep it elsewhere, and safe.

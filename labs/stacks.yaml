@@ -125,7 +125,7 @@ steps:
         | `api` | `swarmlab/shop:2` | ne publie aucun port |
         | `web` | inchangée | la variable `BACKEND` vaut `http://api` |
     hint:
-      en: ["`api:` is indented as far as `web:`, with spaces.", "Variables stand below the key `environment`, as `NAME: value`."]
+      en: ["`api:` is indented as far as `web:`, with spaces.", "Variables go under the key `environment`, as `NAME: value`."]
       fr: ["`api:` est indenté comme `web:`, avec des espaces.", "Les variables se placent sous la clé `environment`, sous la forme `NOM: valeur`."]
     on: manager-1
     run: |-
@@ -146,8 +146,13 @@ steps:
       docker stack deploy -c shop.yml shop
     check:
       - *valid
-      - {service: shop_api, image: "swarmlab/shop:2"}
-      - {service: shop_web}
+      - {service: shop_api, image: "swarmlab/shop:2", specOnly: true}
+      - on: manager-1
+        run: docker service inspect --format '{{json .Endpoint.Ports}}' shop_api
+        expect: {stdout: {lacks: TargetPort}}
+        missing: {en: "`api` publishes a port. `web` reaches it without one.", fr: "`api` publie un port. `web` l'atteint sans cela."}
+      - {service: shop_web, image: "swarmlab/shop:1", replicas: 3}
+      - {service: shop_api}
       - expect: {http: {url: "http://${machine.manager-1.ip}:8080/", contains: "backend: Shop 2", timeout: 5s}}
         missing:
           en: "`web` shows no answer of `api`. Is `BACKEND` exactly `http://api`?"
@@ -157,6 +162,7 @@ steps:
           printf '  api:\n    image: swarmlab/shop:2\n' >>shop.yml
           docker stack deploy -c shop.yml shop
         says: shows no answer of `api`
+      - {run: "docker service update --detach --publish-add 8081:80 shop_api", says: publishes a port, undo: docker service rm shop_api}
     afterwards:
       en: "http://${machine.manager-1.ip}:8080/ now shows both. The stack has created the network `shop_default` for them."
       fr: "http://${machine.manager-1.ip}:8080/ montre maintenant les deux. La stack leur a créé le réseau `shop_default`."

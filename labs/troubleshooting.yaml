@@ -76,6 +76,9 @@ steps:
       - service: front
         image: swarmlab/shop:2
         missing: {en: "`front` does not run version 2 twice yet.", fr: "`front` ne fait pas encore tourner deux fois la version 2."}
+    alternatives:
+      - run: docker service rm front && docker service create --detach --name front --replicas 2 swarmlab/shop:2
+        undo: docker service rm front && docker service create --detach --no-resolve-image --name front --replicas 2 swarmlab/shop:two
     mistakes:
       - {run: docker service scale --detach front=0, says: Fewer are no repair, undo: docker service scale --detach front=2}
     afterwards:
@@ -102,10 +105,19 @@ steps:
     check:
       - on: manager-1
         run: docker service inspect --format '{{json .Spec.TaskTemplate.Placement}}' cart
-        expect: {stdout: {contains: node.labels.zone}}
+        expect: {stdout: {pattern: 'node\.labels\.zone *=='}}
         missing: {en: "`cart` is no longer bound to a zone.", fr: "`cart` n'est plus lié à une zone."}
       - {service: cart, replicas: 1, missing: {en: "`cart` does not run yet.", fr: "`cart` ne tourne pas encore."}}
+      - service: cart
+        nodes: worker-1
+        missing:
+          en: "`cart` runs outside the northern zone. A new label does not move a machine there."
+          fr: "`cart` tourne hors de la zone nord. Une nouvelle étiquette n'y déplace pas une machine."
+    alternatives:
+      - run: docker node update --label-add zone=nord worker-1
+        undo: docker node update --label-add zone=north worker-1
     mistakes:
+      - {run: docker node update --label-add zone=nord manager-1, says: outside the northern zone, undo: docker node update --label-rm zone manager-1}
       - {run: docker service update --detach --constraint-rm node.labels.zone==nord cart, says: no longer bound to a zone}
     afterwards:
       en: "The task was **pending**: it asked for `nord`, and the worker's label is `north`. The swarm waits for a fitting node for ever."
@@ -136,6 +148,9 @@ steps:
         expect: {stdout: {contains: PASSWORD_FILE=/run/secrets/}}
         missing: {en: "`pay` needs its password. Without `PASSWORD_FILE` it only stops complaining.", fr: "`pay` a besoin de son mot de passe. Sans `PASSWORD_FILE`, il cesse seulement de se plaindre."}
       - {service: pay, replicas: 1, missing: {en: "`pay` does not stay up yet.", fr: "`pay` ne tient pas encore."}}
+    alternatives:
+      - run: docker service update --detach --secret-add source=password,target=pay --env-add PASSWORD_FILE=/run/secrets/pay pay
+        undo: docker service update --detach --secret-rm password --env-add PASSWORD_FILE=/run/secrets/password pay
     mistakes:
       - run: docker service update --detach --env-rm PASSWORD_FILE pay
         says: only stops complaining
@@ -169,6 +184,9 @@ steps:
       - service: search
         ports: "8081:80"
         missing: {en: "`search` does not have three running tasks behind port 8081 yet.", fr: "`search` n'a pas encore trois tâches en marche derrière le port 8081."}
+    alternatives:
+      - run: docker service rm search && docker service create --detach --name search --replicas 3 --publish 8081:80 swarmlab/shop:2
+        undo: docker service rm search && docker service create --detach --name search --replicas 3 --publish mode=host,published=8081,target=80 swarmlab/shop:2
     mistakes:
       - {run: docker service scale --detach search=2, says: needs `search` with three replicas, undo: docker service scale --detach search=3}
     afterwards:

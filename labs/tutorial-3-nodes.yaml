@@ -377,7 +377,7 @@ steps:
         port 8080 des conteneurs.
     hint:
       en: ['You used `docker service create` before. The arrow keys bring it back.', 'Only the number after `--replicas` changes.']
-      fr: ['Vous avez déjà utilisé `docker service create`. Les flèches le ramènent.', 'Seul le nombre après `--replicas` change.']
+      fr: ['Vous avez déjà utilisé `docker service create`. La flèche ↑ rappelle la commande.', 'Seul le nombre après `--replicas` change.']
     on: master
     run: docker service create --name web --replicas 5 -p 80:8080 xataz/nginx:mainline
     timeout: 10m

@@ -144,12 +144,17 @@ steps:
           en: "`shop` has no health check with `wget`. The command runs in the container, and this image has no `curl`."
           fr: "`shop` n'a pas de test de santé avec `wget`. La commande s'exécute dans le conteneur, et cette image n'a pas `curl`."
       - on: manager-1
+        run: docker service inspect --format '{{join .Spec.TaskTemplate.ContainerSpec.Healthcheck.Test " "}}' shop
+        expect: {stdout: {pattern: '^CMD(-SHELL)? wget [^|;&]*(127\.0\.0\.1|localhost)(:80)?/?( [^|;&]*)?( *\|\| *exit 1)?$'}}
+        missing: {en: "The check has to ask `127.0.0.1`, and to fail if `wget` does.", fr: "Le test doit interroger `127.0.0.1`, et échouer si `wget` échoue."}
+      - on: manager-1
         run: docker service inspect --format '{{.Spec.TaskTemplate.ContainerSpec.Healthcheck.Interval}}' shop
-        expect: {stdout: {pattern: '^[1-5]s$'}}
+        expect: {stdout: 2s}
         missing: {en: "The check does not run every 2 seconds.", fr: "Le test n'est pas lancé toutes les 2 secondes."}
       - *version-2
     mistakes:
       - {run: docker service update --detach --health-cmd 'curl -f 127.0.0.1' --health-interval 2s shop, says: has no `curl`}
+      - {run: docker service update --detach --health-cmd 'wget -q -O /dev/null 127.0.0.1 || true' --health-interval 2s shop, says: to fail if `wget` does}
 
   - name: release the broken version 3
     text:
@@ -222,7 +227,7 @@ steps:
     text:
       en: |
         # While you sleep
-        Next time, the swarm shall go back by itself when an update fails. Set that up. *Afterwards*, test it with version 3.
+        Next time, the swarm should go back by itself when an update fails. Set that up. *Afterwards*, test it with version 3.
       fr: |
         # Pendant votre sommeil
         La prochaine fois, le swarm doit revenir en arrière de lui-même quand une mise à jour échoue. Réglez cela. *Ensuite*, testez-le

@@ -59,7 +59,8 @@ struct StudentCommand: Equatable {
         }
         let allowed = lab.machines.filter { !grammar.needsOwnMachine || $0.creation == .steps }.map(\.name)
         if let name = names.first(where: { !allowed.contains($0) }) ?? (names.isEmpty && grammar.needsOwnMachine ? "" : nil) {
-            let choice = allowed.isEmpty ? "no machine of this lesson" : allowed.joined(separator: ", ")
+            guard !allowed.isEmpty else { throw LabError("in a class, this lesson does not allow docker-machine \(verb)") }
+            let choice = allowed.joined(separator: ", ")
             throw LabError("in a class, docker-machine \(verb) is for \(choice)" + (name.isEmpty ? "" : ", not for \"\(name)\""))
         }
         // The question would wait for ever.

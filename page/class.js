@@ -2,7 +2,7 @@ import { Connection } from "./connection.js";
 import { ask } from "./dialogs.js";
 import { element, fill, match } from "./elements.js";
 import { say, speak } from "./phrases.js";
-import { saveResults } from "./results.js";
+import { examTable, saveResults } from "./results.js";
 
 // The servers report at least this often.
 const longestSilence = 15_000;
@@ -29,7 +29,7 @@ function students() {
       const known = found.get(number);
       if (known && (known.host.connection.isOpen || !host.connection.isOpen)) continue;
       const time = host.connection.isOpen ? Date.now() : host.connection.heard;
-      found.set(number, { ...seat, host, seconds: Math.max(0, (time + host.offset - seat.since) / 1000) });
+      found.set(number, { ...seat, ...seat.summaries?.[document.documentElement.lang], host, seconds: Math.max(0, (time + host.offset - seat.since) / 1000) });
     }
   }
   const time = (student) => (isWorking(student) ? student.seconds : -1);
@@ -58,13 +58,16 @@ function draw() {
     if (welcome.time && host.welcome !== welcome) [host.welcome, host.offset] = [welcome, welcome.time - heard];
   }
   const info = hosts.map((host) => host.connection.values.get("class")).find(Boolean);
-  speak(navigator.language.startsWith("fr") ? "fr" : info?.language);
-  const all = students();
+  speak(localStorage.getItem("language") ?? (navigator.language.startsWith("fr") ? "fr" : info?.language));
+  const [all, exam] = [students(), hosts.map((host) => host.connection.values.get("exam")).find(Boolean)];
   markLate(all);
-  document.title = `${info?.name ?? "lab"} · lab`;
-  byID("name").textContent = info?.name ?? "lab";
+  const title = (exam ? say("exam") : all.find((student) => student.lesson)?.lesson) ?? info?.name ?? "lab";
+  document.title = `${title} · lab`;
+  byID("name").textContent = title;
   drawSummary(all);
-  drawTools(all);
+  drawTools(all, info?.name, exam);
+  const results = all.map(({ number, name, hints, record }) => ({ number, name, hints, record }));
+  match(byID("results"), exam ? [["", results]] : [], () => element("table"), (table) => fill(table, examTable(results, exam)));
   drawHosts();
   match(byID("students"), all.map((student) => [student.number, view(student)]), () => element("li", { className: "student" }), drawStudent);
 }
@@ -74,25 +77,28 @@ function drawSummary(all) {
   const counts = new Map();
   for (const student of all) {
     if (!student.host.connection.isOpen) continue;
-    const state = student.needsHelp ? say("needsHelp") : student.phase !== "ready" ? phase(student) : student.isOnline ? say("online") : say("offline");
-    counts.set(state, (counts.get(state) ?? 0) + 1);
+    const state = student.phase !== "ready" ? phase(student) : student.isOnline ? say("online") : say("offline");
+    for (const word of student.needsHelp ? [state, say("needsHelp")] : [state]) counts.set(word, (counts.get(word) ?? 0) + 1);
   }
-  const text = isRefused ? say("wrongTrainerKey") : [...counts].map(([state, count]) => `${count} ${state}`).join(", ");
+  const text = isRefused ? say("wrongTrainerKey") : [...counts].map(([state, count]) => say("about", state, count)).join(" · ");
   byID("notice").className = isRefused ? "error" : "";
   if (byID("notice").textContent !== text) byID("notice").textContent = text;
 }
 
-function drawTools(all) {
+function drawTools(all, name, exam) {
   const sort = (name, value) => element("button", { "aria-pressed": isByTime === value, onclick: () => { isByTime = value; draw(); } }, say(name));
-  const resetAll = () => ask(say("resetAll"), say("resetAllLoses", all.length), () => {
+  const resetAll = () => ask(say("resetAll"), exam ? say("resetInExam") : say("resetAllLoses", all.length), () => {
     for (const { connection } of hosts) connection.send({ type: "class", command: "resetAll" });
   });
-  const text = JSON.stringify([isByTime, all.length, document.documentElement.lang]);
+  const text = JSON.stringify([isByTime, all.length, name, exam, document.documentElement.lang]);
   if (byID("tools").dataset.drawn === text) return;
   byID("tools").dataset.drawn = text;
   fill(byID("tools"), sort("byNumber", false), sort("byTime", true),
-    element("button", { onclick: () => saveResults(students(), byID("name").textContent), disabled: !all.length }, say("saveResults")),
-    element("button", { onclick: resetAll, disabled: !all.length }, say("resetAll")));
+    element("button", { onclick: () => saveResults(students(), name, exam), disabled: !all.length }, say("saveResults")),
+    element("button", { onclick: resetAll, disabled: !all.length }, say("resetAll")),
+    element("span", { className: "languages" }, ["en", "fr"].map((language) => element("button", {
+      "aria-pressed": document.documentElement.lang === language, onclick: () => { localStorage.setItem("language", language); draw(); },
+    }, language))));
 }
 
 function drawHosts() {
@@ -111,10 +117,10 @@ function phase(student) {
 
 /** The values that a tile shows. It is drawn again when one of them changes. */
 function view(student) {
-  const { number, name, exercise, exercises, title, detail, isOnline, isLate, host, missing, shown, needsHelp } = student;
+  const { number, name, exercise, exercises, done, title, detail, isOnline, isLate, host, missing, shown, needsHelp } = student;
   const state = student.phase === "ready" && !exercise && exercises ? "finished" : student.phase;
   return {
-    number, name, exercise, exercises, title, detail, isOnline, isLate, missing, shown, needsHelp, state, phase: phase(student), time: duration(student.seconds),
+    number, name, exercise, exercises, done, isExam: Boolean(student.record), title, detail, isOnline, isLate, missing, shown, needsHelp, state, phase: phase(student), time: duration(student.seconds),
     server: host.server, isOld: !host.connection.isOpen, language: document.documentElement.lang,
   };
 }
@@ -122,12 +128,12 @@ function view(student) {
 function drawStudent(tile, student) {
   const { number, name, exercise, exercises, state, isOnline, isLate, isOld, server } = student;
   const label = name ? `${number} ${name}` : say("student", number);
-  const reset = () => ask(say("reset"), say("resetLoses", label), () => {
+  const reset = () => ask(say("reset"), student.isExam ? say("resetInExam") : say("resetLoses", label), () => {
     hosts.find((host) => host.server === server)?.connection.send({ type: "class", command: "reset", student: number });
   });
   tile.className = `student ${state} ${isOnline ? "online" : "offline"} ${isLate ? "late" : ""} ${isOld ? "old" : ""} ${student.needsHelp ? "help" : ""}`;
   const focused = tile.contains(document.activeElement) ? document.activeElement.dataset.action : null;
-  const progress = element("progress", { max: exercises || 1, value: state === "finished" ? exercises : (exercise ?? 1) - 1, "aria-hidden": true });
+  const progress = element("progress", { max: exercises || 1, value: state === "finished" ? exercises : student.done ?? (exercise ?? 1) - 1, "aria-hidden": true });
   fill(tile,
     element("h2", {}, element("b", {}, number), element("span", {}, name), element("i", { title: say(isOnline ? "online" : "offline"), role: "img", "aria-label": say(isOnline ? "online" : "offline") })),
     state === "ready" && exercise ? element("p", { className: "exercise" }, element("b", {}, `${exercise}/${exercises}`), " ", student.title)

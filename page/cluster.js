@@ -1,9 +1,8 @@
+import { palette, taskColours } from "./colours.js";
 import { ask, show } from "./dialogs.js";
 import { element, fill, match } from "./elements.js";
 import { say, sayState } from "./phrases.js";
 
-// Distinguishable with colour blindness (after Okabe and Ito), as in `lab graph`.
-const palette = ["#0072B2", "#D55E00", "#009E73", "#CC79A7", "#B8860B", "#56B4E9", "#7F5FC4", "#6B7280"];
 const mostTasks = 12;
 
 /** Shows machines with their tasks. */
@@ -12,6 +11,7 @@ export class Cluster {
     this.connection = connection;
     this.terminals = terminals;
     this.list = document.getElementById("machines");
+    this.colours = new Map();
   }
 
   draw() {
@@ -19,6 +19,8 @@ export class Cluster {
     this.services = this.connection.all("service/").sort(([, a], [, b]) => (a.name < b.name ? -1 : 1));
     this.control = values.get("control") ?? { busy: [], cut: [], checkpoints: [] };
     const tasks = this.connection.all("task/").sort(([a, x], [b, y]) => (x.slot ?? 0) - (y.slot ?? 0) || (a < b ? -1 : 1));
+    this.colours = taskColours(tasks, this.colours);
+    for (const [id, task] of tasks) task.colour = this.colours.get(id);
     const machines = this.connection.all("machine/").sort(([, a], [, b]) => a.order - b.order);
     const items = machines.map(([name, machine]) => [name, {
       ...machine, isCut: this.control.cut.includes(name), tasks: tasks.filter(([, task]) => task.machine === name),
@@ -34,11 +36,9 @@ export class Cluster {
     return index < 0 ? "var(--quiet)" : palette[index % palette.length];
   }
 
-  /** The colour of a task, on its card and among the answers. Neighbours in a service differ. */
-  taskColour(task) {
-    const service = this.services.findIndex(([id]) => id === task.service);
-    const place = task.slot ? task.slot - 1 : this.connection.values.get(`machine/${task.machine}`)?.order ?? 0;
-    return service < 0 ? "var(--quiet)" : palette[(service * 3 + place) % palette.length];
+  /** The colour of a task, on its card and among the answers. */
+  taskColour(id) {
+    return this.colours.get(id) ?? "var(--quiet)";
   }
 
   drawMachine(node, machine) {
@@ -120,7 +120,7 @@ export class Cluster {
     const isEnding = task.desired === "shutdown" || task.desired === "remove";
     const state = ["failed", "rejected", "orphaned"].includes(task.state) ? "failed" : isEnding ? "ending" : task.state === "running" ? "running" : "starting";
     const chip = this.chip(task.service, "", state);
-    chip.style.setProperty("--colour", this.taskColour(task));
+    chip.style.setProperty("--colour", task.colour);
     chip.dataset.task = id;
     chip.dataset.since = task.since;
     chip.append(element("button", {

@@ -5,11 +5,11 @@ import { say } from "./phrases.js";
 
 /**
  * @typedef {{
- *   name: string, title: string, about: string, level?: string, minutes?: number, exercises: number, done?: number, isFinished: boolean,
+ *   name: string, title: string, about: string, part?: string, level?: string, minutes?: number, exercises: number, done?: number, isFinished: boolean,
  * }} Entry
  */
 
-/** The start page: the lessons in order, with their progress. */
+/** The start page: the parts of the course, and their lessons with the progress. */
 export class Course {
   #isWanted = false;
   #drawn = "";
@@ -74,14 +74,31 @@ export class Course {
     const course = this.value;
     this.section.hidden = !this.isShown;
     const progress = this.connection.values.get("opening");
-    const text = JSON.stringify([course, this.#current, progress, document.documentElement.lang]);
+    const text = JSON.stringify([course, this.#current, progress, this.connection.values.has("covers"), document.documentElement.lang]);
     if (!this.isShown || text === this.#drawn) return;
     this.#drawn = text;
-    const first = course.lessons.find((lesson) => !lesson.isFinished);
+    const { lessons, busy } = course;
+    const first = lessons.find((lesson) => lesson.done != null && !lesson.isFinished) ?? lessons.find((lesson) => !lesson.isFinished);
+    const isNew = lessons.every((lesson) => lesson.done == null && !lesson.isFinished);
+    const card = (/** @type {Entry} */ lesson) => this.#card(lesson, lessons.indexOf(lesson) + 1, lesson === first, busy, progress);
+    const parts = [...new Set(lessons.map((lesson) => lesson.part))];
     fill(this.section,
-      element("p", { className: "lead" }, say("courseLead")),
+      element("div", { className: "lead" }, element("p", {}, say("courseLead")),
+        first ? element("button", { className: "next", disabled: Boolean(busy), onclick: () => this.#open(first.name) }, say(isNew ? "beginWith" : "goOnWith", first.title)) : null),
       course.detail ? element("pre", { className: "error", role: "alert" }, course.detail) : null,
-      element("ol", {}, course.lessons.map((lesson, index) => this.#card(lesson, index + 1, lesson === first, course.busy, progress))));
+      parts.map((part) => {
+        const own = lessons.filter((lesson) => lesson.part === part);
+        const finished = `${own.filter((lesson) => lesson.isFinished).length}/${own.length}`;
+        return element("section", {},
+          part ? element("h2", {}, say(`${part}Title`), element("span", {}, say(`${part}About`)), element("small", {}, finished)) : null,
+          element("ol", {}, own.map(card)));
+      }));
+  }
+
+  /** @param {string} name */
+  #open(name) {
+    if (name !== this.#current) this.#send("open", name);
+    this.show(false);
   }
 
   /**
@@ -96,19 +113,17 @@ export class Course {
     const facts = [lesson.level && say(lesson.level), lesson.minutes && `${lesson.minutes} min`, exercises > 1 && say("exercises", exercises)];
     const button = (/** @type {string} */ phrase, /** @type {string} */ className, /** @type {() => void} */ onclick) =>
       element("button", { className, disabled: Boolean(busy), "aria-label": `${say(phrase)}: ${title}`, onclick }, say(phrase));
-    const open = () => {
-      if (name !== this.#current) this.#send("open", name);
-      this.show(false);
-    };
+    const cover = this.connection.values.get("covers")?.[name];
     const remove = () => ask(say("removeMachines"), say("removesLesson"), () => this.#send("remove", name));
     return element("li", { className: `card ${lesson.isFinished ? "finished" : ""}` },
-      element("h2", {}, element("b", {}, lesson.isFinished ? "✓" : number), title),
+      cover ? element("img", { src: cover, alt: "" }) : null,
+      element("h3", {}, element("b", {}, lesson.isFinished ? "✓" : number), title),
       element("p", { className: "facts" }, facts.filter(Boolean).join(" · ")),
       element("p", {}, lesson.about),
       done == null ? null : element("progress", { max: exercises, value: done, "aria-label": `${done}/${exercises}` }),
       busy === name ? element("p", { className: "state busy", role: "status", title: progress ?? "" }, say("workingOnMachines"))
         : element("div", { className: "actions" },
-          button(done == null ? "begin" : "resume", isNext || done != null ? "next" : "", open),
+          button(done == null ? "begin" : "resume", isNext || done != null ? "next" : "", () => this.#open(name)),
           done == null ? null : button("removeMachines", "", remove)));
   }
 

@@ -2,6 +2,7 @@
 import { ask } from "./dialogs.js";
 import { element, fill } from "./elements.js";
 import { say } from "./phrases.js";
+import { coloured } from "./yaml.js";
 
 /** An editor for stack files and other texts on the machines. */
 export class Editor {
@@ -20,10 +21,12 @@ export class Editor {
     this.openButton = element("button");
     this.saveButton = element("button", { type: "button", className: "next", onclick: () => this.#save() });
     this.status = element("span", { role: "status" });
-    this.numbers = element("pre", { "aria-hidden": true });
+    this.numbers = element("pre", { className: "numbers", "aria-hidden": true });
+    // The area's own letters are transparent, above these.
+    this.letters = element("pre", { className: "letters", "aria-hidden": true });
     this.area = element("textarea", {
       spellcheck: false, wrap: "off", autocapitalize: "off", oninput: () => this.#edited(), onkeydown: (/** @type {KeyboardEvent} */ event) => this.#key(event),
-      onscroll: () => { this.numbers.scrollTop = this.area.scrollTop; },
+      onscroll: () => this.#scroll(),
     });
     const submit = (/** @type {Event} */ event) => {
       event.preventDefault();
@@ -31,7 +34,7 @@ export class Editor {
     };
     this.node = element("div", { id: "editor", hidden: true, onpointerenter: () => this.refresh() },
       element("form", { onsubmit: submit }, this.machine, this.path, this.openButton, this.saveButton, this.status),
-      element("div", {}, this.numbers, this.area));
+      element("div", {}, this.numbers, element("div", {}, this.letters, this.area)));
     connection.on("file", (/** @type {{machine: string, path: string, text?: string, error?: string}} */ answer) => this.#receive(answer));
     addEventListener("beforeunload", (event) => this.#isChanged && event.preventDefault());
   }
@@ -98,8 +101,15 @@ export class Editor {
     this.draw();
   }
 
+  #scroll() {
+    this.numbers.scrollTop = this.area.scrollTop;
+    this.letters.style.translate = `${-this.area.scrollLeft}px ${-this.area.scrollTop}px`;
+  }
+
   #edited() {
     this.numbers.textContent = Array.from(this.area.value.split("\n"), (_, index) => index + 1).join("\n") + "\n\n";
+    fill(this.letters, /\.ya?ml$/i.test(this.#file.path) ? coloured(this.area.value) : this.area.value, "\n\n");
+    this.#scroll();
     this.#message = this.#isChanged ? ["unsaved", this.#file.path] : [];
     this.draw();
   }

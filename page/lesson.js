@@ -11,7 +11,7 @@ import { blocks, words } from "./text.js";
  * @typedef {{
  *   title: string, phase: string, detail: string, exercises: {title: string, isDone: boolean, isSolved: boolean}[], current?: number,
  *   goals?: string, text: string, hints: string[], hintsLeft: number, answers: string[], chosen?: number, missing?: string,
- *   afterwards?: string, isOpen: boolean, notice?: string, terminal?: string, file?: string, commands: Command[],
+ *   afterwards?: string, isOpen: boolean, allowsHelp: boolean, notice?: string, terminal?: string, file?: string, commands: Command[],
  * }} View
  */
 
@@ -142,7 +142,7 @@ export class Lesson {
       return element("li", {}, element("button", {
         className: `${exercise.isDone ? "done" : ""} ${exercise.isSolved ? "solved" : ""} ${index === lesson.current ? "here" : ""}`,
         title, "aria-label": title, disabled: index >= here,
-        onclick: () => ask(say("back", index + 1), say("undoLoses"), () => this.#send("undo", { exercise: index })),
+        onclick: () => ask(say("back", index + 1), this.#undoCost(), () => this.#send("undo", { exercise: index })),
       }));
     });
     const legend = lesson.exercises.some((exercise) => exercise.isSolved) ? element("small", {}, say("dotsLegend")) : null;
@@ -200,13 +200,22 @@ export class Lesson {
     const isLearning = lesson.phase === "learning";
     const isHidden = lesson.phase === "preparing" || lesson.phase === "stuck";
     const exercise = lesson.current ?? lesson.exercises.length - 1;
-    return [
+    const help = [
       button("hint", isLearning && lesson.hintsLeft > 0, () => this.#send("hint")),
       button("solution", isLearning && !isFresh && (!lesson.isOpen || lesson.commands.length > 0), () => this.#send("solve")),
-      button("skip", isHidden || (isLearning && !lesson.isOpen), () => ask(say("skip"), say(isHidden ? "skipPreparation" : "skipExercise"), () => this.#send("skip"), false)),
-      button("undo", true, () => ask(say("undoTitle"), say("undoLoses"), () => this.#send("undo", { exercise }))),
+    ];
+    const skipping = isHidden ? "skipPreparation" : this.connection.values.get("seat")?.section ? "skipInExam" : "skipExercise";
+    return [
+      ...lesson.allowsHelp ? help : [],
+      button("skip", isHidden || (isLearning && !lesson.isOpen), () => ask(say("skip"), say(skipping), () => this.#send("skip"), false)),
+      button("undo", true, () => ask(say("undoTitle"), this.#undoCost(), () => this.#send("undo", { exercise }))),
       button("next", !isFresh && (lesson.phase === "done" || (isLearning && lesson.isOpen)), (event) => this.#next(event)),
     ];
+  }
+
+  #undoCost() {
+    const { isLight, isRestartable } = this.connection.values.get("lab");
+    return say("undoLoses") + (isLight ? ` ${say(isRestartable ? "undoRestarts" : "undoRepeats")}` : "");
   }
 
   /**

@@ -31,10 +31,13 @@ function draw() {
   const { values } = connection;
   const lab = values.get("lab");
   seat.draw();
-  if (!lab && !course.value) return;
-  // The terminals belong to the machines of one lab.
-  if (shownLab && shownLab !== lab?.name) return location.reload();
-  shownLab = lab?.name;
+  // The terminals belong to the machines of one lab. The sections of an exam may have the same name.
+  const isGone = !lab && values.get("seat")?.section;
+  if (!lab && !course.value && !isGone) return;
+  const identity = lab && `${lab.name}/${values.get("seat")?.section}`;
+  if (shownLab && shownLab !== identity) return location.reload();
+  if (isGone) return;
+  shownLab = identity;
   speak(lab?.language ?? course.value.language);
   const title = course.isShown ? say("courseTitle") : values.get("lesson")?.title ?? lab.name;
   document.title = `${title} · lab`;

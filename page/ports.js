@@ -1,8 +1,20 @@
+// @ts-check
 import { element, match } from "./elements.js";
 import { say } from "./phrases.js";
 
-/** Shows who answered at each published port, and how long nobody did. */
+/**
+ * @typedef {[time: number, milliseconds: number | null, task: string | null]} Answer
+ * @typedef {{machine: string, answers: Answer[], colours: string[], link?: string}} Door
+ * @typedef {{port: string, isHostMode: boolean, doors: Door[]}} Port
+ */
+
+/** Shows who answered at each published port of each node, and how long nobody did. */
 export class Ports {
+  /**
+   * @param {import("./connection.js").Connection} connection
+   * @param {import("./cluster.js").Cluster} cluster
+   * @param {import("./services.js").Services} services
+   */
   constructor(connection, cluster, services) {
     this.services = services;
     this.connection = connection;
@@ -11,52 +23,91 @@ export class Ports {
   }
 
   draw() {
-    const ports = this.connection.all("port/").sort(([a], [b]) => a - b);
-    const colours = new Map(this.connection.all("task/").map(([id, task]) => [id, this.cluster.taskColour(task)]));
-    const asked = this.connection.values.get("asked");
+    /** @type {[string, {isHostMode: boolean, machines: string[]}][]} */
+    const ports = this.connection.all("port/");
     const legend = document.getElementById("legend");
     legend.hidden = !ports.length;
-    legend.textContent = say("legend", asked ?? "");
-    match(this.list, ports.map(([port, answers]) => [port, { port, answers, link: this.services.address(asked, port) }]), create, (node, { port, answers, link }) => {
-      const silence = longestSilence(answers);
-      const isSilent = (answers.at(-1)?.[1] ?? null) === null;
-      const text = isSilent ? say("silent") : silence ? say("outage", `${(silence / 1000).toFixed(1)} s`) : say("steady");
-      const [name, strip, result] = node.children;
-      name.textContent = `:${port}${link ? " ↗" : ""}`;
-      if (link) Object.assign(name, { href: link, title: say("openPort", port) });
-      result.textContent = text;
-      result.className = silence ? "silence" : "";
-      strip.setAttribute("aria-label", `:${port}, ${text}`);
-      // The blocks move on, so that only the new one is drawn.
-      while (strip.firstChild && !(strip.firstChild.dataset.time >= (answers[0]?.[0] ?? Infinity))) strip.firstChild.remove();
-      answers.forEach(([time, duration, task], index) => {
-        const block = strip.children[index] ?? strip.appendChild(element("i"));
-        const colour = duration === null ? "" : colours.get(task) ?? "var(--quiet)";
-        if (block.dataset.key === `${time}${colour}`) return;
-        block.dataset.key = `${time}${colour}`;
-        block.dataset.time = time;
-        block.dataset.task = task ?? "";
-        block.className = duration === null ? "silence" : "";
-        block.style.background = colour;
-        block.title = `${new Date(time).toLocaleTimeString()}: ${duration === null ? say("silent") : `${duration} ms`}`;
-      });
-    });
+    legend.textContent = say("legend");
+    const items = ports.sort(([a], [b]) => Number(a) - Number(b))
+      .map(([port, { isHostMode, machines }]) => [port, { port, isHostMode, doors: machines.map((machine) => this.#door(port, machine)) }]);
+    match(this.list, items, () => element("li", {}, link(), element("span", { className: "doors" }), element("span")), drawPort);
+  }
+
+  /**
+   * @param {string} port
+   * @param {string} machine
+   * @returns {Door}
+   */
+  #door(port, machine) {
+    /** @type {Answer[]} */
+    const answers = this.connection.values.get(`answers/${port}/${machine}`) ?? [];
+    return { machine, answers, colours: answers.map(([, , task]) => this.cluster.taskColour(task)), link: this.services.address(machine, port) };
   }
 }
 
-function create() {
-  return element("li", {}, element("a", { target: "_blank", rel: "noreferrer" }), element("span", { className: "strip", role: "img" }), element("span"));
+function link() {
+  return element("a", { target: "_blank", rel: "noreferrer" });
 }
 
-/** The time in milliseconds from the first question without an answer to the next answer. */
-export function longestSilence(answers) {
-  let [longest, start] = [0, null];
+/** @param {Door} door */
+function isSilent({ answers }) {
+  return answers.at(-1)?.[1] === null;
+}
+
+/**
+ * @param {HTMLElement} row
+ * @param {Port} port
+ */
+function drawPort(row, { port, isHostMode, doors }) {
+  const [name, strips, result] = row.children;
+  const address = (doors.find((door) => !isSilent(door)) ?? doors[0])?.link;
+  name.textContent = `:${port}${address ? " ↗" : ""}`;
+  if (address) Object.assign(name, { href: address, title: say("openPort", port) });
+  const silence = Math.max(0, ...doors.map((door) => longestSilence(door.answers)));
+  const silent = doors.filter(isSilent).length;
+  const text = doors.every((door) => isSilent(door) || !door.answers.length) ? say("silent")
+    : silent ? say("silentNodes", silent, doors.length)
+    : silence ? say("outage", `${(silence / 1000).toFixed(1)} s`) : say("steady");
+  result.textContent = isHostMode ? `${say("hostMode")}, ${text}` : text;
+  result.className = silence ? "silence" : "";
+  const create = () => element("span", { className: "door" }, link(), element("span", { className: "strip", role: "img" }));
+  match(strips, doors.map((door) => [door.machine, door]), create, drawDoor);
+}
+
+/**
+ * @param {HTMLElement} node
+ * @param {Door} door
+ */
+function drawDoor(node, door) {
+  const { machine, answers, colours } = door;
+  const [name, strip] = node.children;
+  name.textContent = machine;
+  if (door.link) name.setAttribute("href", door.link);
+  node.classList.toggle("silent", isSilent(door));
+  strip.setAttribute("aria-label", `${machine}: ${say(isSilent(door) ? "silent" : "answers")}`);
+  // The blocks move on, so that only the new one is drawn.
+  while (strip.firstElementChild && !(Number(strip.firstElementChild.getAttribute("data-time")) >= (answers[0]?.[0] ?? Infinity))) strip.firstElementChild.remove();
+  answers.forEach(([time, duration, task], index) => {
+    const block = /** @type {HTMLElement} */ (strip.children[index] ?? strip.appendChild(element("i")));
+    const colour = duration === null ? "" : colours[index];
+    if (block.dataset.key === `${time}${colour}`) return;
+    Object.assign(block.dataset, { key: `${time}${colour}`, time, task: task ?? "" });
+    block.className = duration === null ? "silence" : "";
+    block.style.background = colour;
+    block.title = `${new Date(time).toLocaleTimeString()}: ${duration === null ? say("silent") : `${duration} ms`}`;
+  });
+}
+
+/**
+ * The time in milliseconds from the first request without an answer to the next answer.
+ *
+ * @param {Answer[]} answers
+ */
+function longestSilence(answers) {
+  let [longest, start] = [0, NaN];
   for (const [time, duration] of answers) {
-    if (duration === null) start ??= time;
-    else if (start !== null) {
-      longest = Math.max(longest, time + duration - start);
-      start = null;
-    }
+    if (duration === null) start ||= time;
+    else if (start) [longest, start] = [Math.max(longest, time + duration - start), NaN];
   }
-  return start === null ? longest : Math.max(longest, answers.at(-1)[0] - start, 1);
+  return start ? Math.max(longest, answers.at(-1)[0] - start, 1) : longest;
 }

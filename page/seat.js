@@ -67,6 +67,7 @@ export class Seat {
     const title = { waiting: "waitingForLab", preparing: "preparingLab", failed: "failedLab", ready: "preparingLab" }[seat.phase];
     return element("div", { role: "status", className: seat.phase },
       element("h2", {}, say(title)),
+      seat.section ? element("p", {}, say("examSection", seat.section, seat.sections)) : null,
       seat.ahead ? element("p", {}, say("ahead", seat.ahead)) : null,
       seat.detail ? element("pre", {}, seat.detail) : null,
       seat.phase === "failed" ? this.button("retry", "retry") : null);
@@ -78,7 +79,7 @@ export class Seat {
     if (seat.isUp && seat.ahead) return [say("ahead", seat.ahead)];
     if (seat.isReset) return [say("wasReset")];
     const help = seat.needsHelp ? [say("helpAsked"), this.button("helped", "helped")] : [this.button("help", "help")];
-    return seat.isUp ? [seat.isWatched ? say("isWatched") : null, ...help] : [];
+    return seat.isUp ? [seat.section ? element("strong", {}, say("examSection", seat.section, seat.sections)) : null, seat.isWatched ? say("isWatched") : null, ...help] : [];
   }
 
   trainerBar(seat, id) {

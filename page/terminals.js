@@ -79,7 +79,7 @@ export class Terminals {
     this.draw();
   }
 
-  /** Shows the editor beside the terminal, with a file of the exercise unless it has one. */
+  /** Shows the editor with the terminal, with a file of the exercise unless it has one. */
   edit(machine, path) {
     const lesson = this.connection.values.get("lesson");
     if (path) this.editor.open(machine, path);

@@ -61,7 +61,7 @@ def test_shows_what_docker_shows_also_after_a_power_failure(page: Page, address:
     eventually(agrees, PATIENCE / 1000)
     strip = page.locator("#ports li", has_text=":8081")
     eventually(lambda: len({block.get_attribute("data-task") for block in strip.locator("i").all()} - {""}) > 1, PATIENCE / 1000)
-    expect(page.locator("#legend")).to_contain_text("a request to worker-2")
+    expect(strip.locator(".door")).to_have_text(["manager-1", "worker-1", "worker-2"])
 
     page.get_by_role("button", name="Cut the power: manager-1").click()
     expect(page.get_by_role("dialog")).to_contain_text("no majority")
@@ -77,6 +77,24 @@ def test_shows_what_docker_shows_also_after_a_power_failure(page: Page, address:
     expect(card).not_to_contain_text("Stopped")
     on_manager("docker service rm web")
     expect(page.locator(".task.running")).to_have_count(0)
+
+
+def test_each_node_is_asked_and_the_tasks_of_a_node_differ_in_colour(page: Page, address: str) -> None:
+    page.goto(address)
+    create = "docker service create --detach --constraint node.hostname==worker-1 --name"
+    on_manager(f"{create} mesh --replicas 4 -p 8082:80 whoami && {create} direct -p mode=host,published=8083,target=80 whoami")
+    mesh, direct = (page.locator("#ports li", has_text=port) for port in (":8082", ":8083"))
+    try:
+        expect(direct.locator(".door")).to_have_text(["worker-1"])
+        expect(direct).to_contain_text("mode host, always answered")
+        expect(page.locator(".task.running")).to_have_count(5)
+        assert len(set(page.locator(".task").evaluate_all("all => all.map((task) => task.style.cssText)"))) == 5
+        lab("fault", "page", "block", "worker-1", "--port", "4789/udp")
+        expect(mesh.locator(".door.silent")).to_have_text(["manager-1", "worker-2"])
+        expect(mesh).to_contain_text("no answer from 2 of 3")
+    finally:
+        lab("heal", "page")
+        on_manager("docker service rm mesh direct")
 
 
 def test_terminals_survive_a_reload_and_a_new_server(page: Page, cluster: str) -> None:

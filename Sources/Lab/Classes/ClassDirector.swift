@@ -53,7 +53,7 @@ public struct ClassDirector: Sendable {
                 guard let student = new.students.firstIndex(where: { $0.number == seat.number && $0.host == report.host }) else {
                     continue
                 }
-                new.students[student].finishedSteps = seat.finishedSteps
+                (new.students[student].finishedSteps, new.students[student].record) = (seat.finishedSteps, seat.record)
             }
         }
         // Students who open the page of another host are sent to their own.
@@ -106,7 +106,7 @@ public struct ClassDirector: Sendable {
         let alive = try await update().filter { $0.error == nil }.map(\.host)
         let others = plan.hosts.filter { alive.contains($0.name) && $0.name != failed }
         guard !others.isEmpty else {
-            throw LabError("no other host of the class answers; add one with: lab class up \(plan.lab) --hosts …")
+            throw LabError("no other host of the class answers; add one by repeating lab class up with --hosts")
         }
         var topology = try TopologyReader.read(file: URL(filePath: plan.lab)).topology
         var rooms: [HostCapacity] = []

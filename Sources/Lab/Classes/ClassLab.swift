@@ -8,9 +8,11 @@ public struct ClassLab: Sendable {
     /// Nil if the lesson needs no shell on the host.
     public let workstation: StudentWorkstation?
 
-    public init(_ lab: Workspace) {
+    /// - Parameter lesson: replaces the lab's own, in an exam.
+    public init(_ lab: Workspace, lesson: Topology? = nil) {
         var lab = Workspace(
-            topology: lab.topology, file: lab.file, source: lab.source, fleet: StudentFleet(fleet: lab.fleet), store: lab.store,
+            topology: lesson ?? lab.topology, file: lab.file, source: lab.source, fleet: StudentFleet(fleet: lab.fleet),
+            store: lab.store,
             events: lab.events)
         workstation = lab.topology.usesHostShell ? StudentWorkstation(lab) : nil
         lab.workstation = workstation
@@ -21,7 +23,7 @@ public struct ClassLab: Sendable {
     public var memory: Int { Self.memory(of: lab.topology) }
 
     /// The MiB of memory that a new lab needs.
-    static func memory(of topology: Topology) -> Int {
+    package static func memory(of topology: Topology) -> Int {
         let sizes = topology.machines.map(\.request.memoryMiB) + (topology.usesHostShell ? [StudentWorkstation.memory] : [])
         return sizes.reduce(0) { sum, size in
             // Containers only use what their programs need. New virtual machines share half of their memory with their template, but after a

@@ -13,6 +13,8 @@ public struct ClassPlan: Codable, Sendable, Equatable {
         public var host: String
         /// The last known progress, with which a lab on another host begins.
         public var finishedSteps = 0
+        /// The last known results in an exam.
+        public var record: ExamRecord?
 
         public init(number: Int, name: String, key: String, host: String) {
             (self.number, self.name, self.key, self.host) = (number, name, key, host)
@@ -24,6 +26,8 @@ public struct ClassPlan: Codable, Sendable, Equatable {
         public var name: String
         /// The path of the lab file there.
         public var lab: String
+        /// The exam with the paths there.
+        public var exam: Exam?
         public var isLight: Bool
         /// The name or address at which students reach the host; nil for the first address of its own.
         public var publicName: String?
@@ -35,8 +39,9 @@ public struct ClassPlan: Codable, Sendable, Equatable {
     }
 
     public var name: String
-    /// The path of the lab file on the trainer's computer.
+    /// The path of the lab file on the trainer's computer. In an exam, the file with the largest lab.
     public var lab: String
+    public var exam: Exam?
     public var language: String
     public var port: Int
     public var trainerKey: String
@@ -99,9 +104,11 @@ public struct ClassPlan: Codable, Sendable, Equatable {
     public func roster(of host: Host) -> ClassRoster {
         let (own, others) = (students.filter { $0.host == host.name }, students.filter { $0.host != host.name })
         let addresses = Dictionary(hosts.filter { !$0.address.isEmpty }.map { ($0.name, $0.address) }) { first, _ in first }
-        return ClassRoster(
+        var roster = ClassRoster(
             name: name, lab: host.lab,
-            students: own.map { .init(number: $0.number, name: $0.name, key: $0.key, finishedSteps: $0.finishedSteps) },
+            students: own.map {
+                .init(number: $0.number, name: $0.name, key: $0.key, finishedSteps: $0.finishedSteps, record: $0.record)
+            },
             trainerKey: trainerKey, isLight: host.isLight, language: language, publicName: host.publicName, port: port,
             certificate: certificate, certificateKey: certificateKey,
             elsewhere: Dictionary(
@@ -109,6 +116,8 @@ public struct ClassPlan: Codable, Sendable, Equatable {
                     addresses[student.host].map { (ClassKey.digest(student.key), $0) }
                 }
             ) { first, _ in first })
+        roster.exam = host.exam
+        return roster
     }
 }
 

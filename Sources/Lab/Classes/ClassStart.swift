@@ -22,9 +22,7 @@ package struct ClassStart {
     /// - Parameter names: of all students; empty ones for those who only have a number.
     /// - Returns: the plan, when everybody can begin.
     package func run(students names: [String]) async throws -> ClassPlan {
-        if let conflict = topology.conflictWithClasses {
-            throw LabError("lab \"\(topology.name)\" is not for a class: \(conflict)")
-        }
+        try Self.check(topology)
         let start = SuspendingClock.now
         var (director, plan) = (director, director.plan)
         let rooms = try await prepare(&plan)
@@ -45,6 +43,11 @@ package struct ClassStart {
         guard errors.isEmpty else { throw LabError(errors.joined(separator: "\n")) }
         try await wait(for: &director, since: start)
         return director.plan
+    }
+
+    /// - Throws: ``LabError`` if a lab is not for a class.
+    package static func check(_ lab: Topology) throws {
+        if let conflict = lab.conflictWithClasses { throw LabError("lab \"\(lab.name)\" is not for a class: \(conflict)") }
     }
 
     /// Connects to the hosts, sends them the lab, and asks for their room.
@@ -76,11 +79,13 @@ package struct ClassStart {
             }
             let isLight = if let known { plan.hosts[known].isLight } else { try await choosesLight(host) }
             let path = try await host.send(URL(filePath: plan.lab), warn: director.trainer.warn)
-            if let known {
-                plan.hosts[known].lab = path
-            } else {
-                plan.hosts.append(.init(name: name, lab: path, isLight: isLight))
+            var exam = plan.exam
+            for (index, section) in (plan.exam?.sections ?? []).enumerated() {
+                exam?.sections[index].lab = try await host.send(URL(filePath: section.lab), warn: director.trainer.warn)
             }
+            if known == nil { plan.hosts.append(.init(name: name, lab: path, isLight: isLight)) }
+            let index = known ?? plan.hosts.count - 1
+            (plan.hosts[index].lab, plan.hosts[index].exam) = (path, exam)
             var topology = topology
             topology.isLight = isLight
             rooms.append(HostCapacity(report, of: name, lab: topology, present: present))
@@ -128,6 +133,9 @@ package struct ClassStart {
                     let who = "student \(student.number)\(student.name.isEmpty ? "" : " (\(student.name))")"
                     let time = (SuspendingClock.now - start).brief
                     switch seat.phase {
+                    case .ready where director.plan.exam != nil && seat.record == nil:
+                        throw LabError(
+                            "the Swarmlab on \(report.host) is too old for exams: end the class, and upgrade that host")
                     case .ready:
                         director.trainer.tell(
                             "\(who) can begin at \(report.status?.address ?? "") with key \(student.key)  (\(time))")

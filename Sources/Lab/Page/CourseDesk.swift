@@ -15,7 +15,7 @@ actor CourseDesk {
     private struct Entry: Encodable {
         struct Lesson: Encodable {
             var name, title, about: String
-            var level: String?
+            var part, level: String?
             var minutes: Int?
             var exercises: Int
             var done: Int?
@@ -45,6 +45,8 @@ actor CourseDesk {
     /// Serves until the task is cancelled, or the first lab is taken down from outside.
     func run(first: LabPage.Session?) async throws {
         var (session, endsWithLab) = (first, first != nil)
+        let covers = school?.course.pictures()
+        await state.set("covers", covers)
         while true {
             await publish()
             if commands.isEmpty {
@@ -64,7 +66,7 @@ actor CourseDesk {
                     if endsWithLab { return }
                     session = nil
                 }
-                await state.replace("", with: ["course": entry()])
+                await state.replace("", with: ["course": entry(), "covers": covers])
             }
             guard !commands.isEmpty else { continue }
             let command = commands.removeFirst()
@@ -135,7 +137,8 @@ actor CourseDesk {
             let (topology, syllabus) = (lesson.topology, lesson.topology.syllabus)
             return Entry.Lesson(
                 name: topology.name, title: syllabus.title?[language] ?? topology.name, about: topology.summary[language],
-                level: syllabus.level?.rawValue, minutes: syllabus.duration.map { Int($0.seconds / 60) },
+                part: syllabus.part?.rawValue, level: syllabus.level?.rawValue,
+                minutes: syllabus.duration.map { Int($0.seconds / 60) },
                 exercises: lesson.exercises,
                 done: lesson.done, isFinished: lesson.isFinished)
         }

@@ -26,10 +26,9 @@ actor LivePage {
     private let options: Options
     private let shells: [PageShell]
     private let terminals: [String: PageTerminal]
+    private let ports: PortMonitor
     private var control: PageControl?
     private var guide: LessonGuide?
-    /// The newest state of the swarm, to recognise who answers at its ports.
-    private var tasks: [SwarmTask] = []
     /// The addresses of the machines that run.
     private var running: [String: String] = [:]
     private var off: [String] = []
@@ -42,6 +41,7 @@ actor LivePage {
         let shells = shells + shells.compactMap(\.second)
         self.shells = shells
         editor = PageEditor(lab: lab)
+        ports = PortMonitor(publishingTo: state)
         self.options = options
         self.state = state
         language = options.language
@@ -68,7 +68,7 @@ actor LivePage {
         for terminal in terminals.values where terminal.name != later { await terminal.begin() }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await self.options.pausesWithoutClients ? self.watchForClients() : self.watch() }
-            group.addTask { try await self.watchPorts() }
+            group.addTask { try await self.ports.run() }
             group.addTask {
                 // Ends with the lab.
                 while try self.lab.store.load(self.lab.name) != nil {
@@ -171,14 +171,13 @@ actor LivePage {
         await state.set(
             "lab",
             PageEntries.Lab(
-                name: lab.name, isLight: lab.topology.isLight, language: language, languages: lab.topology.languages,
+                name: lab.name, isLight: lab.topology.isLight, isRestartable: lab.topology.syllabus.isRestartable,
+                language: language, languages: lab.topology.languages,
                 terminals: shells.map(\.name).filter { !$0.contains("/") },
                 secondTerminals: shells.map(\.name).filter { $0.contains("/") }))
     }
 
     private func show(_ live: LiveLab) async {
-        lastChange = .now
-        tasks = live.tasks
         var names: [String: String] = [:]
         var machines: [String: PageEntries.Machine] = [:]
         for (order, machine) in live.machines.enumerated() {
@@ -197,51 +196,7 @@ actor LivePage {
         running = live.machines.reduce(into: [:]) { $0[$1.name] = $1.machine?.address }
         off = live.machines.filter { $0.machine?.state == .stopped }.map(\.name)
         for machine in wereOff where running[machine] != nil { await reconnect(to: machine) }
-        // Each node takes turns for itself, and lessons ask the first ones. Nodes outside of the swarm have no ports.
-        let members = live.machines.filter { $0.node != nil }.compactMap { $0.machine?.address }
-        (addresses, ports) = (members.reversed(), live.meshPorts)
-    }
-
-    // MARK: Ports
-
-    private var addresses: [String] = []
-    private var ports: Set<Int> = []
-    private var answers: [Int: [PageEntries.Answer]] = [:]
-    private var lastChange = SuspendingClock.now
-    private static let maxAnswers = 90
-
-    private func watchPorts() async throws {
-        while true {
-            answers = answers.filter { ports.contains($0.key) }
-            if await state.hasClients {
-                await withTaskGroup(of: Void.self) { group in
-                    for port in ports.sorted().prefix(8) { group.addTask { await self.ask(port) } }
-                }
-            }
-            await state.replace("port/", with: Dictionary(answers.map { ("port/\($0)", $1) }) { $1 })
-            await state.set("asked", running.first { $0.value == addresses.first }?.key ?? "")
-            let isFailing = answers.values.contains { $0.suffix(5).contains { $0.milliseconds == nil } }
-            try await Task.sleep(for: isFailing ? .milliseconds(250) : .seconds(1))
-            // While nothing happens, a new answer is not worth the time to draw it.
-            let next = SuspendingClock.now + .seconds(4)
-            while !isFailing, SuspendingClock.now < next, SuspendingClock.now - lastChange > .seconds(15) {
-                try await Task.sleep(for: .milliseconds(250))
-            }
-        }
-    }
-
-    private func ask(_ port: Int) async {
-        guard let address = addresses.first else { return }
-        let answer = await PortWatch(port: port).ask(address)
-        // The next question goes to another machine.
-        if answer.duration == nil, addresses.first == address { addresses = addresses.dropFirst() + [address] }
-        let known = answers[port] ?? []
-        // A service that is still starting is not silent.
-        guard answer.duration != nil || !known.isEmpty else { return answers[port] = [] }
-        // A page may also name the containers that it has asked itself.
-        let lines = answer.text.split(separator: "\n").lazy.map(String.init)
-        let task = lines.compactMap { [tasks] line in tasks.first { $0.isNamed(in: line) } }.first
-        answers[port] = known.suffix(Self.maxAnswers - 1) + [.init(answer, task: task?.id)]
+        await ports.update(live)
     }
 
     // MARK: Lesson

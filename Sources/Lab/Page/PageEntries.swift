@@ -8,6 +8,7 @@ enum PageEntries {
     struct Lab: Encodable {
         var name: String
         var isLight: Bool
+        var isRestartable: Bool
         var language: String
         /// The lesson's languages.
         var languages: [String]
@@ -131,6 +132,7 @@ enum PageEntries {
         var missing: String?
         var afterwards: String?
         var isOpen: Bool
+        var allowsHelp: Bool
         var notice: String?
         /// The terminal of the exercise, and the file to edit there.
         var terminal: String?
@@ -150,6 +152,7 @@ enum PageEntries {
             (title, current, goals, text) = (view.title, view.current, view.goals, view.text)
             (hints, hintsLeft, answers, chosen) = (view.hints, view.hintsLeft, view.answers, view.chosen)
             (missing, afterwards, isOpen, notice, file) = (view.missing, view.afterwards, view.isOpen, view.notice, view.file)
+            allowsHelp = view.allowsHelp
             commands = view.texts.flatMap { LessonText($0).commands(on: view.place ?? .machine("")) }.map(Command.init)
             terminal = view.place.map { Command(TypedCommand("", on: $0)).terminal } ?? commands.first?.terminal
         }

@@ -37,6 +37,10 @@ import Testing
         #expect(found["replicas: 4 for replicas: 3"] == "cat >a <<'EOF'\nweb:\n  replicas: 4\nEOF\nsync")
     }
 
+    @Test func `a command on another machine is changed, and not the way there`() {
+        #expect(Set(variants(of: "ssh w1 sudo systemctl stop docker").keys) == ["dockerx for docker", "on w1"])
+    }
+
     @Test func `equal changes get distinct names`() {
         #expect(variants(of: "docker node rm a a")["ax for a (2)"] == "docker node rm a ax")
     }

@@ -12,12 +12,15 @@ public struct ClassRoster: Codable, Sendable, Equatable {
         public var key: String
         /// The finished steps at which a new lab begins, because the student had reached them on another host.
         public var finishedSteps: Int
+        /// The results that belong to those steps.
+        public var record: ExamRecord?
 
-        public init(number: Int, name: String = "", key: String, finishedSteps: Int = 0) {
+        public init(number: Int, name: String = "", key: String, finishedSteps: Int = 0, record: ExamRecord? = nil) {
             self.number = number
             self.name = name
             self.key = key
             self.finishedSteps = finishedSteps
+            self.record = record
         }
     }
 
@@ -25,6 +28,8 @@ public struct ClassRoster: Codable, Sendable, Equatable {
     public var name: String
     /// The path of the lab file on this host.
     public var lab: String
+    /// Its sections take the place of the lab.
+    public var exam: Exam?
     public var students: [Student]
     /// Opens the trainer's page, and those of all students.
     public var trainerKey: String

@@ -35,6 +35,12 @@ public struct ClassStatus: Codable, Sendable, Equatable {
         public var effort: LessonEffort?
         /// The time at which the student has asked for help; nil if they need none.
         public var helpSince: Date?
+        /// The number of exercises that are done, which may include the current one.
+        public var done: Int?
+        /// ``title`` and ``missing`` by language.
+        public var summaries: [String: LessonView.Summary]?
+        /// Nil outside of an exam.
+        public var record: ExamRecord?
 
         public init(
             number: Int, phase: Phase = .waiting, detail: String = "", exercise: Int? = nil, exercises: Int = 0,
@@ -50,6 +56,12 @@ public struct ClassStatus: Codable, Sendable, Equatable {
             self.finishedSteps = finishedSteps
             self.since = since
             self.isOnline = isOnline
+        }
+
+        /// Shows the texts in another language, if the lesson has it.
+        public mutating func translate(to language: String) {
+            guard let summary = summaries?[language] ?? summaries?[String(language.prefix { $0 != "-" })] else { return }
+            (title, missing) = (summary.title, summary.missing)
         }
     }
 

@@ -23,6 +23,13 @@ public struct ClassStore: Sendable {
 
     public func save(_ status: ClassStatus) throws { try write(status, to: statusFile) }
 
+    /// Returns a student's results in an exam; nil before the first.
+    public func record(of student: Int) throws -> ExamRecord? { try read(ExamRecord.self, from: recordFile(student)) }
+
+    public func save(_ record: ExamRecord, of student: Int) throws { try write(record, to: recordFile(student)) }
+
+    private func recordFile(_ student: Int) -> URL { folder.appending(path: "record-\(student).json") }
+
     private func read<Value: Decodable>(_ type: Value.Type, from file: URL) throws -> Value? {
         guard FileManager.default.fileExists(atPath: file.path) else { return nil }
         let decoder = JSONDecoder()

@@ -13,7 +13,7 @@ public struct RosterChange: Sendable, Equatable {
     ///   - existing: the instances that this class has created, also before a restart.
     public init(from old: ClassRoster?, to new: ClassRoster?, existing: Set<String>) {
         // Another lab needs other machines.
-        let isSame = old.map { $0.lab == new?.lab && $0.isLight == new?.isLight } ?? true
+        let isSame = old.map { $0.lab == new?.lab && $0.exam == new?.exam && $0.isLight == new?.isLight } ?? true
         let before = Dictionary((old?.students ?? []).map { (old?.instance(of: $0) ?? "", $0) }) { first, _ in first }
         var wanted: Set<String> = []
         for student in new?.students.sorted(by: { $0.number < $1.number }) ?? [] {

@@ -23,6 +23,8 @@ struct CommandBroker: Sendable {
     let lab: Workspace
     /// The machine that lists leave out.
     let workstation: String
+    /// Returns the language of the student.
+    let language: @Sendable () async -> String
     /// Other users of the host can connect, too.
     let key = UUID().uuidString
 
@@ -82,13 +84,13 @@ struct CommandBroker: Sendable {
 
     private func perform(_ request: Request, output: @escaping OutputHandler) async -> Int32 {
         do {
-            let command = try StudentCommand(request.program, request.arguments, in: lab.topology)
+            let command = try StudentCommand(request.program, request.arguments, in: lab.topology, language: await language())
             var environment = lab.hostEnvironment
             (environment["SHELL"], environment["LAB_HOST"]) = ("/bin/bash", "localhost")
             environment["DOCKER_HOST"] =
                 request.dockerHost.flatMap { $0.wholeMatch(of: #/tcp:\/\/[0-9.]+:[0-9]+/#).map { "\($0.0)" } } ?? ""
             let program = command.program == .lab ? ShippedFiles.program.path : "docker-machine"
-            let showsProgress = command.arguments[0] == "create"
+            let showsProgress = ["create", "upgrade"].contains(command.arguments[0])
             let result = try await lab.fleet.runOnHost(
                 ShellWord.quote(all: ["exec", program] + command.arguments), directory: URL(filePath: "/"),
                 environment: environment,

@@ -15,6 +15,7 @@ public actor StudentWorkstation: Workstation {
     private var prepared: String?
     private var preparation: Task<Void, any Error>?
     private var broker: Task<Void, any Error>?
+    private var language = "en"
 
     private static let session = "/home/docker/.lab-session"
     private static let startUpFile = "/home/docker/.lab-start"
@@ -45,6 +46,9 @@ public actor StudentWorkstation: Workstation {
         try await prepare()
         return try await lab.studentSSH(to: name, options: ["-t"], command: "exec bash --rcfile \(Self.startUpFile) -i")
     }
+
+    /// Refuses commands in this language from now on.
+    public func use(language: String) { self.language = language }
 
     /// Ends the connection to the host. The next command opens it again.
     public func disconnect() {
@@ -83,7 +87,8 @@ public actor StudentWorkstation: Workstation {
         let result = try await lab.fleet.run("bash -s", on: name, input: Data(script.utf8), timeout: .seconds(120)) { _, _ in }
         guard result.succeeded else { throw LabError("cannot prepare the student's own shell: \(result.errorText.quoted())") }
         try await PeerLogins(lab).update()
-        broker = Task { [lab, name] in try await Self.serve(CommandBroker(lab: lab, workstation: name)) }
+        let commands = CommandBroker(lab: lab, workstation: name) { [weak self] in await self?.language ?? "en" }
+        broker = Task { try await Self.serve(commands) }
         prepared = try await lab.fleet.machines().first { $0.name == name }?.id ?? name
     }
 

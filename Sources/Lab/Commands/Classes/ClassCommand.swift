@@ -49,32 +49,10 @@ struct ShowClass: AsyncParsableCommand {
         }
         var director = options.director(try options.plans.find(name))
         let reports = try await director.update()
-        let seats = Dictionary(
-            reports.flatMap { report in (report.status?.seats ?? []).map { ("\(report.host)/\($0.number)", $0) } }
-        ) {
-            first, _ in first
-        }
-        let students = director.plan.students.map { ($0, seats["\($0.host)/\($0.number)"]) }
-        if format == .csv {
-            Terminal.write(ClassResults.csv(students.map { ($0.number, $0.name, $1) }), to: .output)
-        } else {
-            let rows = students.map { ["\($0.number)", $0.name, $0.host] + Self.cells($1) }
-            Terminal.print(Terminal.table([["STUDENT", "NAME", "HOST", "EXERCISE", "FOR", "STATE"]] + rows))
-        }
+        let language = LocalizedText.language(of: CommandContext.current.environment)
+        let table = ClassTable(director.plan, reports: reports, language: language)
+        if format == .csv { Terminal.write(table.csv, to: .output) } else { Terminal.print(table.text) }
         for report in reports { if let error = report.error { Terminal.printError(error) } }
-    }
-
-    private static func cells(_ seat: ClassStatus.Seat?) -> [String] {
-        guard let seat else { return ["", "", "unknown"] }
-        let exercise = seat.exercise.map { "\($0)/\(seat.exercises) \(seat.title)" } ?? (seat.exercises > 0 ? "finished" : "")
-        switch seat.phase {
-        case .ready:
-            return [
-                exercise, seat.since.age, (seat.isOnline ? "online" : "offline") + (seat.helpSince == nil ? "" : ", needs help"),
-            ]
-        case .waiting, .preparing, .failed:
-            return [exercise, "", seat.phase.rawValue + (seat.detail.isEmpty ? "" : ": \(seat.detail)")]
-        }
     }
 }
 
@@ -164,7 +142,9 @@ struct MoveStudents: AsyncParsableCommand {
 }
 
 struct ClassDown: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "down", abstract: "End a class, and remove all of its labs.")
+    static let configuration = CommandConfiguration(
+        commandName: "down", abstract: "End a class, and remove all of its labs.",
+        discussion: "The results of an exam are first written to NAME-results.csv in the current directory.")
 
     @OptionGroup var options: StoreOptions
 
@@ -176,8 +156,25 @@ struct ClassDown: AsyncParsableCommand {
 
     func run() async throws {
         var director = options.director(try options.plans.find(name))
+        if director.plan.exam != nil, !director.plan.isEnding { try await saveResults(of: &director) }
         try await director.end(forgetsSilentHosts: force)
         Terminal.print("Class \"\(director.plan.name)\" has ended")
+    }
+
+    /// Keeps the file of an earlier exam with the same name.
+    private func saveResults(of director: inout ClassDirector) async throws {
+        let reports = try await director.update()
+        let table = ClassTable(director.plan, reports: reports, language: director.plan.language)
+        var (file, count) = (URL(filePath: "\(director.plan.name)-results.csv").absoluteURL, 1)
+        while FileManager.default.fileExists(atPath: file.path) {
+            count += 1
+            file = URL(filePath: "\(director.plan.name)-results-\(count).csv").absoluteURL
+        }
+        do { try Data(table.csv.utf8).write(to: file, options: .atomic) } catch {
+            throw LabError(
+                "cannot write the results to \(file.path): \(error.localizedDescription) Repeat this in another directory")
+        }
+        Terminal.print("The results are in \(file.path)")
     }
 }
 

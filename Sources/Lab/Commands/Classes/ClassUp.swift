@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabClasses
+import LabCore
 import LabFile
 import MachineCore
 
@@ -10,6 +11,9 @@ struct ClassUp: AsyncParsableCommand {
         discussion: """
             Repeat the command to add students or hosts, or after a host was restarted: existing students keep their keys and labs. \
             Browsers do not trust the default certificate of the web UI, and warn once; --certificate names a trusted one.
+
+            An exam has one or more sections, such as: lab class up --exam placement:2,4-6 networking broken. Each names a lesson, \
+            and may choose exercises by number. Of a lesson with broken swarms, each student gets another one.
             """)
 
     @OptionGroup var options: StoreOptions
@@ -24,7 +28,7 @@ struct ClassUp: AsyncParsableCommand {
             "The hosts for the labs, separated by commas. (default: the hosts of lab host ls, or this host)", valueName: "hosts"))
     var hosts: String?
 
-    @Option(help: "Name of the class. (default: that of the lab)")
+    @Option(help: "Name of the class. (default: that of the lab, or exam)")
     var name: String?
 
     @Option(help: "The port for students on each host.")
@@ -55,10 +59,21 @@ struct ClassUp: AsyncParsableCommand {
     @Option(help: ArgumentHelp("The key of the certificate, on each host.", valueName: "file"))
     var certificateKey: String?
 
+    @Flag(help: "Give a point for each exercise, and offer neither hints nor solutions.")
+    var exam = false
+
+    @Flag(help: "In an exam, offer hints and solutions, and count them.")
+    var allowHelp = false
+
     @Argument(help: "Lesson or lab file.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String
 
+    @Argument(help: "The further sections of an exam.")
+    var sections: [String] = []
+
     func validate() throws {
+        guard exam || sections.isEmpty else { throw ValidationError("A class has one lesson; only an --exam can have several") }
+        guard exam || !allowHelp else { throw ValidationError("--allow-help belongs to --exam: a lesson always offers help") }
         guard (certificate == nil) == (certificateKey == nil) else {
             throw ValidationError("--certificate and --certificate-key belong together")
         }
@@ -75,13 +90,17 @@ struct ClassUp: AsyncParsableCommand {
 
     func run() async throws {
         CommandContext.current.catchInterruptions()
-        let found = try options.lab.find(lab)
-        let name = name ?? found.topology.name
+        let (exam, labs) = try readLabs()
+        // The hosts need room for the largest.
+        guard let found = labs.max(by: { ClassLab.memory(of: $0.topology) < ClassLab.memory(of: $1.topology) }) else { return }
+        let name = name ?? (exam == nil ? found.topology.name : "exam")
         let language = language ?? LocalizedText.language(of: CommandContext.current.environment)
-        var plan =
-            try options.plans.load(name) ?? ClassPlan(name: name, lab: found.file.path, language: language, port: port)
-        guard plan.lab == found.file.path else {
-            throw LabError("class \"\(name)\" uses \(plan.lab); end it first (lab class down \(name)), or choose another --name")
+        let known = try options.plans.load(name)
+        var plan = known ?? ClassPlan(name: name, lab: found.file.path, language: language, port: port)
+        if known == nil { plan.exam = exam }
+        guard plan.lab == found.file.path, plan.exam == exam else {
+            let content = plan.exam == nil ? "uses \(plan.lab)" : "is another exam"
+            throw LabError("class \"\(name)\" \(content); end it first (lab class down \(name)), or choose another --name")
         }
         if let certificate { (plan.certificate, plan.certificateKey) = (certificate, certificateKey) }
         let names = try students.map { try StudentNames.read($0) } ?? (plan.students.isEmpty ? [""] : plan.students.map(\.name))
@@ -89,7 +108,7 @@ struct ClassUp: AsyncParsableCommand {
             Terminal.print("Students: \(names.count)")
             for name in names { Terminal.print("  \(name)") }
         }
-        var start = ClassStart(options.director(plan), lab: found.topology) { try await isLight($0, found.topology) }
+        var start = ClassStart(options.director(plan), lab: found.topology) { try await isLight($0, labs.map(\.topology)) }
         start.hosts = hosts?.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }.filter { !$0.isEmpty }
         start.addresses = addresses.compactMap { PageOptions.split($0)?.host }
         (start.hasNewCertificate, start.overcommits) = (certificate != nil, overcommit)
@@ -99,10 +118,22 @@ struct ClassUp: AsyncParsableCommand {
         Terminal.print("See who is where: lab class open \(name)")
     }
 
-    private func isLight(_ host: ClassHost, _ topology: Topology) async throws -> Bool {
+    private func readLabs() throws -> (exam: Exam?, labs: [LabLocator.Found]) {
+        guard exam else { return (nil, [try options.lab.find(lab)]) }
+        var labs: [LabLocator.Found] = []
+        let exam = try Exam([lab] + sections, allowsHelp: allowHelp) { name in
+            let found = try options.lab.find(name)
+            try ClassStart.check(found.topology)
+            labs.append(found)
+            return (found.topology, found.file)
+        }
+        return (exam, labs)
+    }
+
+    private func isLight(_ host: ClassHost, _ labs: [Topology]) async throws -> Bool {
         guard !light else { return true }
         return try await Self.chooseLight(on: host.name) {
-            guard !topology.needsVirtualMachines else { return false }
+            guard !labs.contains(where: \.needsVirtualMachines) else { return false }
             return try await host.run("lab class advise", within: .seconds(120)) == "light"
         }
     }

@@ -34,7 +34,7 @@ struct ServeClass: AsyncParsableCommand {
         Self.allowManyFiles()
         let (root, options) = (MachineStore(root: options.store.folder.deletingLastPathComponent()), options)
         let host = Classroom.Host(
-            open: { roster, instance in try await Self.open(roster, in: root.instance(instance), options) },
+            open: { roster, instance, section in try await Self.open(roster, section, in: root.instance(instance), options) },
             remove: { instance in
                 let store = root.instance(instance)
                 let labs = LabStore(root: store.root)
@@ -59,14 +59,17 @@ struct ServeClass: AsyncParsableCommand {
         }
     }
 
-    private static func open(_ roster: ClassRoster, in store: MachineStore, _ options: LabOptions) async throws -> Workspace {
+    private static func open(_ roster: ClassRoster, _ section: Int, in store: MachineStore, _ options: LabOptions) async throws
+        -> Workspace
+    {
         let labs = LabStore(root: store.root)
-        let file = URL(filePath: roster.lab)
+        let file = URL(filePath: roster.exam?.sections[section].lab ?? roster.lab)
+        let seed = roster.seed(of: store.instanceName ?? "")
         let found = try LabLocator(directory: file.deletingLastPathComponent(), store: labs).find(file.path)
         let isLight = try roster.isLight && labs.load(found.topology.name) == nil
         return try Workspace(
             found, fleet: await options.fleet(of: store), store: labs, isLight: isLight,
-            seed: roster.seed(of: store.instanceName ?? ""))
+            seed: roster.exam?.seed(ofSection: section, for: seed) ?? seed)
     }
 
     /// Each browser, terminal and machine needs some.

@@ -24,6 +24,7 @@ struct Phrases: Sendable, Equatable {
     var undoKeys = "Enter: yes   ↑ ↓: another exercise   any other key: no"
     var skipQuestion = "Skip this, and let lab do it?   Enter: yes   any other key: no"
     var levels: [Syllabus.Level: String] = [:]
+    var parts: [Syllabus.Part: String] = [:]
     var beginWith = "Begin with:"
     var inBrowser = "In a browser:"
     var openAddress = "Open this address in a browser:"
@@ -56,6 +57,7 @@ struct Phrases: Sendable, Equatable {
         undoKeys = "Entrée : oui   ↑ ↓ : un autre exercice   autre touche : non"
         skipQuestion = "Passer, et laisser faire lab ?   Entrée : oui   autre touche : non"
         levels = [.beginner: "débutant", .intermediate: "intermédiaire", .advanced: "avancé"]
+        parts = [.basics: "bases", .operations: "exploitation", .practice: "pratique", .tutorials: "tutoriels"]
         beginWith = "Commencez par :"
         inBrowser = "Dans un navigateur :"
         openAddress = "Ouvrez cette adresse dans un navigateur :"

@@ -108,15 +108,17 @@ struct Learn: LabVerb {
     }
 
     /// The options for a lesson, which gets an instance if the names of its machines are taken.
-    private func options(for lesson: Topology, of course: Course) -> LabOptions {
+    private func options(for lesson: Topology, of course: Course, isContested: Bool = false) -> LabOptions {
         var options = options
-        options.instance = course.instance(for: lesson) ?? options.instance
+        options.instance = course.instance(for: lesson, isContested: isContested) ?? options.instance
         return options
     }
 
     private func bringUp(_ lesson: String, of course: Course, seed: Int?, events: @escaping LabEvents) async throws -> Workspace {
         let topology = try options.find(lesson).topology
-        let options = options(for: topology, of: course)
+        let names = options.store.lockNames()
+        defer { names?.release() }
+        let options = options(for: topology, of: course, isContested: names == nil)
         let isLight = try await isLight(topology, options, note: { events(.note($0)) })
         let state = try options.store.load(topology.name)
         var seed = seed ?? (state?.seed == nil ? Int.random(in: 1...9999) : nil)

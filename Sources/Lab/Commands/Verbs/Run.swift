@@ -68,8 +68,8 @@ struct Run: LabVerb {
 
     @Flag(
         help: """
-            Change each solution of a lesson in many small ways, and report the variants that its checks accept. Replaces light \
-            machines and their checkpoints after each variant. With --step, all steps run, and only those that match are changed.
+            Change each solution of a lesson in many small ways, and report the variants that its checks accept. May replace light \
+            machines and their checkpoints. With --step, all steps run, and only those that match are changed.
             """)
     var variants = false
 
@@ -113,6 +113,9 @@ struct Run: LabVerb {
         }
     }
 
+    /// The pattern for the steps that run. Variants need the steps before theirs.
+    private var selection: String? { variants ? nil : step }
+
     /// Returns the option that has several values, each of which needs a run.
     private func list() throws -> (option: String, noun: String)? {
         try systems.list.all().count > 1
@@ -131,7 +134,7 @@ struct Run: LabVerb {
         let topology = try options.find(lab).topology
         try options.refuseWithinRun(of: topology.name, "run")
         // Single steps need what the others have left.
-        if from == nil, step == nil || variants { try await removeAbandoned(topology.name) }
+        if from == nil, selection == nil { try await removeAbandoned(topology.name) }
         let isUp = try options.store.load(topology.name) != nil
         var up = up
         if !isUp, !topology.namesOrchestrator { up.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator() }
@@ -177,7 +180,7 @@ struct Run: LabVerb {
         let printer = ProgressPrinter(file: try options.find(lab).file.shownPath, stream: stream)
         return try await options.withLockedLab(lab, up: up, system: system, progress: printer) { workspace, progress in
             var runner = LabRunner.Options(
-                continues: continues, only: variants ? nil : try step.map { try Pattern($0) }, timeout: timeout?.duration,
+                continues: continues, only: try selection.map { try Pattern($0) }, timeout: timeout?.duration,
                 createsCheckpoints: checkpointSteps, failures: failures, scripts: scripts)
             runner.makesMistakes = !noMistakes
             if variants { runner.variants = try Pattern(step ?? "^") }

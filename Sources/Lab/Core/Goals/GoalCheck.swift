@@ -170,12 +170,24 @@ struct GoalCheck {
         return LessonMessage.replicas(of: name, replicas, not: count)
     }
 
+    /// Leaves out a task that has ended with its machine, as in an undo. Its successor would have to outlive it, as in a crash loop.
+    private static func withoutRestarts(_ tasks: [SwarmTask]) -> [SwarmTask] {
+        let ended = tasks.filter { $0.status.container?.exitCode == 255 }
+        return tasks.filter { task in
+            let isSameReplica = { (other: SwarmTask) in
+                other.slot == task.slot && (task.slot ?? 0 > 0 || other.nodeID == task.nodeID)
+            }
+            let isReplaced = tasks.contains { isSameReplica($0) && $0.status.state == "running" }
+            return !isReplaced || ended.filter(isSameReplica).map(\.id) != [task.id]
+        }
+    }
+
     /// Compares the tasks, with the judge of stacks.
     static func difference(
         of tasks: [SwarmTask], of service: SwarmService, from wanted: SwarmGoal.Service, now: Date = Date()
     ) -> LocalizedText? {
         let (name, update) = (wanted.name, service.updateStatus?.state ?? "")
-        let own = tasks.filter { $0.serviceID == service.id }
+        let own = withoutRestarts(tasks.filter { $0.serviceID == service.id })
         // An update whose task finds no node never ends.
         let blocked = own.first(where: \.isBlocked)
         if blocked == nil, ["updating", "rollback_started"].contains(update) {
@@ -184,7 +196,7 @@ struct GoalCheck {
         var service = service
         // A rollback may be the point of an exercise, and an update stays paused after its cause is repaired.
         service.updateStatus = nil
-        let judged = StackStatus(services: [service], tasks: tasks, now: now) { task in
+        let judged = StackStatus(services: [service], tasks: own, now: now) { task in
             .seconds(now.timeIntervalSince1970) - .nanoseconds(task.status.timestamp?.nanoseconds ?? 0)
         }
         guard let status = judged.services.first else { return nil }

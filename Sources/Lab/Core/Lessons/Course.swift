@@ -19,9 +19,16 @@ public struct Course: Sendable {
     /// - Parameter store: the learner's own, or an instance that they have chosen.
     public init(store: MachineStore, labs: [Topology] = LabLocator.shipped()) {
         self.store = store
-        topologies = labs.filter(\.isLesson).sorted {
-            ($0.syllabus.order ?? .max, $0.name) < ($1.syllabus.order ?? .max, $1.name)
+        func place(of lesson: Topology) -> (Int, Int, String) {
+            (lesson.syllabus.part.flatMap(Syllabus.Part.allCases.firstIndex) ?? .max, lesson.syllabus.order ?? .max, lesson.name)
         }
+        topologies = labs.filter(\.isLesson).sorted { place(of: $0) < place(of: $1) }
+    }
+
+    /// The pictures of the lessons as `data:` addresses, by the lessons' names.
+    public func pictures() -> [String: String] {
+        guard let folder = LabLocator.shippedFolder.map(LessonFolder.init) else { return [:] }
+        return topologies.reduce(into: [:]) { $0[$1.name] = $1.syllabus.picture.flatMap(folder.picture) }
     }
 
     public func lessons() -> [Lesson] {
@@ -42,9 +49,11 @@ public struct Course: Sendable {
     public func lesson(after name: String) -> Topology? { topologies.drop { $0.name != name }.dropFirst().first }
 
     /// Returns the instance for a lesson whose machines have the same names as others of the learner; nil if it needs none.
-    public func instance(for lesson: Topology) -> String? {
+    ///
+    /// - Parameter isContested: true while another lesson is starting, whose machines may not exist yet.
+    public func instance(for lesson: Topology, isContested: Bool = false) -> String? {
         guard store.instanceName == nil, lesson.conflictWithInstances == nil, !isUp(lesson, in: store) else { return nil }
-        return isUp(lesson, in: store.instance(lesson.name)) || lesson.machines.contains { store.exists($0.name) }
+        return isContested || isUp(lesson, in: store.instance(lesson.name)) || lesson.machines.contains { store.exists($0.name) }
             ? lesson.name : nil
     }
 

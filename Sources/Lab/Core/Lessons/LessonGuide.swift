@@ -125,6 +125,7 @@ public actor LessonGuide {
 
     /// Obeys a command as soon as possible.
     public func send(_ command: Command) {
+        guard lab.topology.allowsHelp || command != .solve else { return }
         // Impatient learners press a button many times, but a trainer can return their machines to the beginning.
         guard !commands.contains(command), commands.count < 10 || command == .undo(to: 0) else { return }
         commands.append(command)
@@ -145,7 +146,7 @@ public actor LessonGuide {
     /// Returns the commands of the current solution, for shells in which the learner sees them; none if `lab` has to do it.
     public func typedSolution() async -> [TypedCommand] {
         await lookAtMachines()
-        guard steps.indices.contains(stage.step), steps[stage.step].exercise != nil else { return [] }
+        guard lab.topology.allowsHelp, steps.indices.contains(stage.step), steps[stage.step].exercise != nil else { return [] }
         let commands = wording.solution(of: steps[stage.step])
         if case .learning = stage.phase, steps[stage.step].exercise?.checks.isEmpty == false, !commands.isEmpty { markSolved() }
         return commands
@@ -349,6 +350,7 @@ public actor LessonGuide {
             (effort.undos, effort.finished) = (effort.undos + 1, nil)
             values = lab.values(at: position)
             try save()
+            try await LessonUndo(lab: lab).removeCheckpoints(after: position)
         } catch {
             try Task.checkCancellation()
             notice = LessonMessage.failure(error)
@@ -375,7 +377,7 @@ public actor LessonGuide {
 
     private func saveCheckpoint() async {
         let (position, number, values, runner) = (progress.position.step, number, values, runner)
-        guard !lab.topology.isLight, position < steps.count else { return }
+        guard !lab.topology.isLight || lab.topology.isRestartable(after: position), position < steps.count else { return }
         do {
             let isSaved = try LabCheckpoints(lab).all().compactMap(\.progress?.step).contains { saved in
                 // Repeating the steps without text takes no longer than saving again.
@@ -401,6 +403,7 @@ public actor LessonGuide {
     private func redraw() {
         let wording = wording
         var view = LessonView()
+        (view.language, view.allowsHelp) = (language, lab.topology.allowsHelp)
         view.title = lab.topology.syllabus.title?[language] ?? lab.name
         (view.rewinds, view.started, view.finishedSteps, view.effort) = (rewinds, started, progress.position.step, effort)
         view.notice = stage.notice.map { wording.text($0) }
@@ -414,7 +417,7 @@ public actor LessonGuide {
         if view.current == 0 { view.goals = lab.topology.syllabus.goals.map { wording.text($0) } }
         switch stage.phase {
         case .preparing(let isSlow):
-            let isSecret = lab.topology.puzzles > 0
+            let isSecret = lab.topology.puzzles > 0 || !lab.topology.allowsHelp
             view.phase = .preparing(isSlow && !isSecret && steps.indices.contains(stage.step) ? steps[stage.step].name : "")
         case .busy(let text): view.phase = .busy(wording.text(text))
         case .learning: view.phase = .learning
@@ -424,6 +427,9 @@ public actor LessonGuide {
         }
         if steps.indices.contains(stage.step), let exercise = steps[stage.step].exercise {
             describe(exercise, of: steps[stage.step], in: &view, wording)
+        }
+        for language in lab.topology.languages.isEmpty ? ["en"] : lab.topology.languages {
+            view.summaries[language] = summary(of: view, in: language)
         }
         guard view != published else { return }
         published = view
@@ -442,8 +448,22 @@ public actor LessonGuide {
             let texts = [answer?.why, exercise.afterwards].compactMap { $0.map { wording.text($0, of: step) } }
             view.afterwards = texts.isEmpty ? nil : texts.joined(separator: "\n\n")
         } else {
-            view.missing = answer.map { wording.text($0.why ?? LessonMessage.wrongAnswer) } ?? stage.unmet.map(wording.message)
+            view.missing = missing(wording)
         }
+    }
+
+    /// The message about a wrong answer, or about the first check that does not hold.
+    private func missing(_ wording: LessonWording) -> String? {
+        let answer = stage.chosen.flatMap { steps[stage.step].exercise?.answers[$0] }
+        return answer.map { wording.text($0.why ?? LessonMessage.wrongAnswer) } ?? stage.unmet.map(wording.message)
+    }
+
+    private func summary(of view: LessonView, in language: String) -> LessonView.Summary {
+        let wording = LessonWording(lab.topology, language: language, values: values, machines: machines)
+        return LessonView.Summary(
+            lesson: lab.topology.syllabus.title?[language] ?? lab.name,
+            title: view.current.map { wording.title(of: steps[view.exercises[$0].step - 1]) } ?? "",
+            missing: view.missing == nil ? nil : missing(wording).map { String($0.prefix(500)) })
     }
 
     // MARK: Commands

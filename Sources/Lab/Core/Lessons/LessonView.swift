@@ -25,6 +25,19 @@ public struct LessonView: Sendable, Equatable {
         public var isSolved: Bool
     }
 
+    /// What a trainer reads about a student.
+    public struct Summary: Codable, Sendable, Equatable {
+        /// The titles of the lesson and of the current exercise.
+        public var lesson: String
+        public var title: String
+        public var missing: String?
+    }
+
+    public var language = "en"
+    /// By language, because the trainer's may be another one.
+    public var summaries: [String: Summary] = [:]
+    /// False if the learner gets no solutions.
+    public var allowsHelp = true
     public var phase = Phase.preparing("")
     /// The title of the lesson.
     public var title = ""

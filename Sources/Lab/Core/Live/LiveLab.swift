@@ -48,6 +48,18 @@ public struct LiveLab: Sendable, Equatable {
         return ports
     }
 
+    /// The ports that running tasks publish in the mode `host`, each with the IDs of the nodes that have such a task.
+    public var hostPorts: [Int: Set<String>] {
+        var nodes: [Int: Set<String>] = [:]
+        for task in tasks where task.status.state == "running" {
+            for port in task.status.ports?.ports ?? [] where port.transport ?? "tcp" == "tcp" {
+                guard let number = port.published, let node = task.nodeID else { continue }
+                nodes[Int(number), default: []].insert(node)
+            }
+        }
+        return nodes
+    }
+
     /// True while tasks are between two states.
     var isChanging: Bool {
         tasks.contains { $0.desiredState == "running" && $0.status.state != "running" && $0.status.state != "pending" }

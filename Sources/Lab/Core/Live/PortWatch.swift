@@ -3,9 +3,7 @@ import Foundation
 import NIOCore
 import NIOPosix
 
-/// Asks a published port again and again, as a client would, and notes who answered.
-///
-/// It keeps asking the same machine, and turns to another one when that machine does not answer any more.
+/// Asks a published port as a client would, and notes who answered.
 public struct PortWatch: Sendable {
     public struct Answer: Sendable, Equatable {
         public var time: Date

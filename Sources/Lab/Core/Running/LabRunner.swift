@@ -110,8 +110,7 @@ public struct LabRunner: Sendable {
                         } else if options.createsCheckpoints {
                             try await runner.createCheckpoint(before: number, values)
                         }
-                        misjudged = try await tryOtherSolutions(of: step, number: number, &runner, &values)
-                        result = try await runner.complete(step, number: number, values: &values, proofs: proofs)
+                        (result, misjudged) = try await prove(step, number: number, &runner, &values)
                     }
                     if result.verdict == .passed, let undone = try await FaultList(lab).undoneFaults(since: since) {
                         (result.verdict, result.exitStatus) = (.error(undone), nil)
@@ -153,19 +152,32 @@ public struct LabRunner: Sendable {
         return report
     }
 
-    /// Returns the right solutions that the checks refuse, and the wrong ones that they accept.
-    private func tryOtherSolutions(
-        of step: Step, number: Int, _ runner: inout StepRunner, _ values: inout [String: String]
-    ) async throws -> [Mismatch] {
-        guard var trials = SolutionTrials(of: step, number: number, runner: runner, values: values) else { return [] }
-        defer { (runner, values) = (trials.runner, trials.values) }
-        let refused = proofs.contains(.mistakes) ? try await trials.refusedAlternatives() : []
-        let isChosen = options.variants?.matches(step.name) == true
-        return isChosen ? refused + (try await trials.unlistedVariants()) : refused
+    /// Runs a step, after the trials of its checks.
+    ///
+    /// - Returns: also the right solutions that the checks refuse, and the wrong ones that they accept.
+    private func prove(
+        _ step: Step, number: Int, _ runner: inout StepRunner, _ values: inout [String: String]
+    ) async throws -> (result: StepResult, misjudged: [Mismatch]) {
+        let began = SuspendingClock.now
+        var misjudged: [Mismatch] = []
+        // Parts of an earlier run may have done a selected step already.
+        if options.only == nil, var trials = SolutionTrials(of: step, at: .init(number: number, runner: runner, values: values)) {
+            defer { (runner, values) = (trials.start.runner, trials.start.values) }
+            var flaw = try await trials.earlyTick()
+            if flaw == nil, options.makesMistakes { misjudged += try await trials.refusedAlternatives() }
+            if flaw == nil, options.variants?.matches(step.name) == true { misjudged += try await trials.unlistedVariants() }
+            if flaw == nil, options.makesMistakes { flaw = try await trials.misjudgedMistake() }
+            if let flaw {
+                let verdict = StepResult.Verdict.failed([flaw] + misjudged)
+                return (
+                    StepResult(number: number, name: step.name, line: step.line, verdict: verdict, duration: .now - began), []
+                )
+            }
+        }
+        var result = try await runner.complete(step, number: number, values: &values)
+        result.duration = .now - began
+        return (result, misjudged)
     }
-
-    /// Parts of an earlier run may have done a selected step already, so it gets none.
-    private var proofs: StepRunner.Proofs { options.only != nil ? [] : options.makesMistakes ? [.checks, .mistakes] : .checks }
 
     /// - Throws: `CancellationError` only.
     private func record(_ result: StepResult, since: Date) async throws -> FailureRecord? {

@@ -19,10 +19,12 @@ package struct LessonUndo {
             checkpoint.progress.map { (checkpoint.name, $0.adapted(to: lab.topology.steps)) }
         }
         .filter { $0.1.step < number }.sorted { $0.1.step > $1.1.step }
-        for (name, progress) in usable {
+        for (name, progress) in usable where !lab.topology.isLight || lab.topology.isRestartable(after: progress.step) {
             do {
+                let start = Date()
                 _ = try await checkpoints.rewind(to: name)
-                if try await isIntact(progress) { return try await repeatSteps(after: progress, until: number) }
+                if lab.topology.isLight { try await waitForTasks(startedAfter: start) }
+                if try await isIntact(progress) { return try await repeatSteps(after: progress, until: number, saves: true) }
                 lab.events(.note("Checkpoint \"\(name)\" was saved after the machines had changed"))
             } catch {
                 try Task.checkCancellation()
@@ -30,10 +32,23 @@ package struct LessonUndo {
             }
         }
         try await createAgain()
-        return try await repeatSteps(after: .init(step: 0, name: ""), until: number)
+        return try await repeatSteps(after: .init(step: 0, name: ""), until: number, saves: true)
     }
 
-    /// Returns false if the learner had already broken something when the checkpoint was saved.
+    /// Waits until the swarm has replaced the tasks that a restart of all machines has ended. Some may never start.
+    private func waitForTasks(startedAfter restart: Date) async throws {
+        let deadline = SuspendingClock.now + .seconds(30)
+        while SuspendingClock.now < deadline, let sample = await SwarmSample(of: lab) {
+            let hasFormerTask = sample.tasks.contains { task in
+                task.desiredState == "running" && task.status.state == "running"
+                    && Double(task.status.timestamp?.nanoseconds ?? 0) / 1e9 < restart.timeIntervalSince1970
+            }
+            guard hasFormerTask || sample.isBusy else { return }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+    }
+
+    /// Returns false if the learner had already broken something when the checkpoint was saved, or if a restart has.
     private func isIntact(_ position: Checkpoint.Progress) async throws -> Bool {
         let done = lab.topology.steps.prefix(position.step)
         let hasFaults = done.contains { if case .fault = $0.action { true } else { false } }
@@ -42,20 +57,34 @@ package struct LessonUndo {
         guard let exercise = done.last?.exercise, !exercise.checks.isEmpty else { return true }
         let runner = StepRunner(lab: lab, session: try HostSession(of: lab, content: position.session), deadline: nil)
         var values = lab.values(at: position)
-        let deadline = SuspendingClock.now + .seconds(10)
-        while try await runner.firstUnmet(exercise.checks, number: position.step, values: &values) != nil {
-            guard SuspendingClock.now < deadline else { return false }
-            try await Task.sleep(for: .milliseconds(500))
+        // Tasks need not show again that they run steadily.
+        let checks = exercise.checks.map { check in
+            guard lab.topology.isLight, case .service(var service) = check.goal?.subject else { return check }
+            var check = check
+            service.isSpecOnly = true
+            check.goal?.subject = .service(service)
+            return check
         }
-        return true
+        return try await runner.poll(checks, number: position.step, values: &values, within: .seconds(10)) == nil
     }
 
-    /// Keeps the first checkpoint of a lesson and the two newest, because each takes room on the disk.
+    /// Keeps the first checkpoint of virtual machines and the two newest, because each takes room on the disk.
     func removeOldCheckpoints() async throws {
-        let checkpoints = LabCheckpoints(lab)
-        let own = try checkpoints.all().filter { Names.isStepCheckpoint($0.name) }
+        guard !lab.topology.isLight else { return }
+        for checkpoint in try ownCheckpoints().dropFirst().dropLast(2) { try await LabCheckpoints(lab).remove(checkpoint.name) }
+    }
+
+    /// Removes the checkpoints of work that a learner has taken back.
+    func removeCheckpoints(after position: Checkpoint.Progress) async throws {
+        for checkpoint in try ownCheckpoints() where checkpoint.progress?.step ?? 0 > position.step {
+            try await LabCheckpoints(lab).remove(checkpoint.name)
+        }
+    }
+
+    /// In the order of their steps.
+    private func ownCheckpoints() throws -> [Checkpoint] {
+        try LabCheckpoints(lab).all().filter { Names.isStepCheckpoint($0.name) }
             .sorted { ($0.progress?.step ?? 0) < ($1.progress?.step ?? 0) }
-        for checkpoint in own.dropFirst().dropLast(2) { try await checkpoints.remove(checkpoint.name) }
     }
 
     /// Replaces all machines by new ones with the same addresses, which commands on the learner's screen contain.
@@ -84,14 +113,16 @@ package struct LessonUndo {
         return lab
     }
 
+    /// - Parameter saves: gives light machines a checkpoint on the way, so that the next undo is shorter.
     package func repeatSteps(
-        after position: Checkpoint.Progress, until number: Int
+        after position: Checkpoint.Progress, until number: Int, saves: Bool = false
     ) async throws -> (Checkpoint.Progress, HostSession) {
         let session = try HostSession(of: lab, content: position.session)
         let runner = StepRunner(lab: lab, session: session, deadline: nil)
         var position = position
         var values = lab.values(at: position)
         let puzzle = lab.topology.steps.dropFirst(number - 1).first?.puzzle
+        let saved = saves && lab.topology.isLight ? (0..<number).last(where: lab.topology.isRestartable) : nil
         while position.step + 1 < number {
             let step = lab.topology.steps[position.step]
             let current = position.step + 1
@@ -105,6 +136,7 @@ package struct LessonUndo {
                 }
             }
             position = runner.progress(after: current, step, values)
+            if current == saved { try await runner.createCheckpoint(before: current + 1, values) }
         }
         return (position, session)
     }

@@ -1,22 +1,79 @@
 import LabFile
 
-/// Tries other ways to do an exercise than its solution, and returns the machines to the start of the exercise after each.
+/// Proves the checks of an exercise with other commands than its solution: mistakes, right solutions, and variants.
 struct SolutionTrials {
-    /// Has the shell session of the present machines.
-    private(set) var runner: StepRunner
-    private(set) var values: [String: String]
+    /// The pace of the solution, by which a variant is judged.
+    private struct Pace {
+        /// The time until "Done".
+        var duration: Duration
+        /// The longest part of it in which nothing visible happened.
+        var calm: Duration
+    }
+
+    private(set) var start: ExerciseStart
     private let solution: Step
     private let exercise: Exercise
-    private let number: Int
-    private var hasCheckpoint = false
 
+    private var runner: StepRunner { start.runner }
     private var lab: Workspace { runner.lab }
 
     /// Returns nil for a step without checks.
-    init?(of step: Step, number: Int, runner: StepRunner, values: [String: String]) {
+    init?(of step: Step, at start: ExerciseStart) {
         guard let exercise = step.exercise, !exercise.checks.isEmpty else { return nil }
-        (self.solution, self.exercise, self.number, self.runner, self.values) = (step, exercise, number, runner, values)
+        (self.solution, self.exercise, self.start) = (step, exercise, start)
     }
+
+    /// Returns a reason if the checks hold before the solution, and so cannot tell whether a learner is done.
+    func earlyTick() async throws -> Mismatch? {
+        // Other platforms have checks for steps in which readers only look around. A step of its own has proved those of a puzzle.
+        guard solution.action.changesMachines, !lab.topology.usesRoot, solution.puzzle == nil, try await isDone() else {
+            return nil
+        }
+        return Mismatch(
+            expected: "a check to fail before the solution",
+            actual: "all of them hold already: nothing shows that a learner is done")
+    }
+
+    // MARK: Mistakes
+
+    /// Returns a reason for the first mistake that does not get its message.
+    func misjudgedMistake() async throws -> Mismatch? {
+        for mistake in exercise.mistakes {
+            if let reason = try await misjudgement(of: mistake) { return reason }
+        }
+        return nil
+    }
+
+    private func misjudgement(of mistake: TypicalMistake) async throws -> Mismatch? {
+        let name = mistake.attempt.step.name
+        if case .error(let reason) = try await run(mistake.attempt.step).verdict {
+            return Mismatch(expected: "\(name) to run", actual: reason)
+        }
+        var isAccepted = false
+        let reason = try await poll(within: solution.timeout) { unmet in
+            isAccepted = unmet == nil
+            guard let unmet, case let messages = await messages(of: unmet),
+                !messages.contains(where: { $0.contains(mistake.message) })
+            else { return nil }
+            return Mismatch(
+                expected: "the message after \(name) to contain \(mistake.message.quoted())",
+                actual: "it is \(messages[0].quoted(limit: 400))")
+        }
+        if isAccepted { return Mismatch(expected: "a check to notice \(name)", actual: "all of them hold") }
+        guard reason == nil, let undo = mistake.attempt.undo else { return reason }
+        let undone = try await run(undo)
+        return undone.hasFailed ? Mismatch(expected: "\"undo\" of \(name) to succeed", actual: undone.complaint) : nil
+    }
+
+    /// Returns what a learner reads, in each language.
+    private func messages(of unmet: UnmetCheck) async -> [String] {
+        let machines = (try? await lab.machines()) ?? []
+        return (unmet.message.languages.isEmpty ? ["en"] : unmet.message.languages).map {
+            LessonWording(lab.topology, language: $0, values: start.values, machines: machines).message(unmet)
+        }
+    }
+
+    // MARK: Right solutions
 
     /// Returns a reason for each alternative that does not get "Done".
     ///
@@ -25,100 +82,120 @@ struct SolutionTrials {
         var reasons: [Mismatch] = []
         for alternative in exercise.alternatives {
             let name = alternative.step.name
-            if alternative.undo == nil { try await saveStart() }
+            if alternative.undo == nil { try await start.save(for: solution) }
             let result = try await run(alternative.step)
             if result.hasFailed {
                 reasons.append(Mismatch(expected: "\(name) to succeed", actual: result.complaint))
-            } else if let unmet = try await obstacle(until: .now + solution.timeout) {
-                reasons.append(Mismatch(expected: "the checks to accept \(name)", actual: unmet.reason.actual))
+            } else if let reason = try await poll(within: solution.timeout) {
+                reasons.append(Mismatch(expected: "the checks to accept \(name)", actual: reason.actual))
             }
-            if let undo = alternative.undo { try await takeBack(with: undo) } else { try await returnToStart() }
+            if let undo = alternative.undo {
+                try await takeBack(with: undo)
+            } else {
+                try await start.restore(after: alternative.step)
+            }
         }
         return reasons
-    }
-
-    /// Returns a reason for each variant that gets "Done" without being listed as right.
-    ///
-    /// - Throws: ``StepError``, or `CancellationError`.
-    mutating func unlistedVariants() async throws -> [Mismatch] {
-        let variants = SolutionVariant.all(of: solution, machines: lab.topology.machines.map(\.name))
-            .filter { !exercise.acceptedVariants.contains($0.name) }
-        // Checks that hold already would accept anything. The solution's own proof reports that.
-        guard !variants.isEmpty, try await obstacle(until: .now) != nil else { return [] }
-        try await saveStart()
-        let patience = try await timeOfSolution() * 1.5 + .seconds(3)
-        var reasons: [Mismatch] = []
-        for (index, variant) in variants.enumerated() {
-            let step = Step(
-                name: variant.name, line: solution.line, action: .run(variant.command, on: variant.place), input: solution.input,
-                timeout: patience)
-            let deadline = SuspendingClock.now + patience
-            _ = try await run(step)
-            let isDone = try await obstacle(until: deadline) == nil
-            lab.events(.note("Variant \(index + 1)/\(variants.count), \(variant.name): \(isDone ? "gets Done" : "refused")"))
-            if isDone {
-                reasons.append(
-                    Mismatch(
-                        expected: "a check to refuse the variant \"\(variant.name)\"",
-                        actual: "all of them hold; if it is right, list it under \"accepts\""))
-            }
-            try await returnToStart()
-        }
-        return reasons
-    }
-
-    /// Measures how long the solution needs to get "Done". A variant that needs much longer counts as refused.
-    private mutating func timeOfSolution() async throws -> Duration {
-        var values = values
-        let result = try await runner.complete(solution, number: number, values: &values)
-        guard result.verdict == .passed else { throw StepError(description: "the solution itself fails: \(result.complaint)") }
-        try await returnToStart()
-        return result.duration
-    }
-
-    private func run(_ step: Step) async throws -> StepResult {
-        var values = values
-        return try await runner.run(step, number: number, values: &values)
-    }
-
-    /// Waits until the exercise is done. Returns what is missing at the deadline, or nil.
-    private func obstacle(until deadline: SuspendingClock.Instant) async throws -> UnmetCheck? {
-        while true {
-            var values = values
-            let unmet = try await runner.obstacleToDone(exercise.checks, number: number, values: &values)
-            guard unmet != nil, .now < deadline, !runner.isOver else { return unmet }
-            try await Task.sleep(for: .milliseconds(500))
-        }
     }
 
     private func takeBack(with undo: Step) async throws {
         let result = try await run(undo)
         if result.hasFailed { throw StepError(description: "\"undo\" of \(undo.name) has failed: \(result.complaint)") }
-        let deadline = SuspendingClock.now + solution.timeout
-        while try await obstacle(until: .now) == nil {
-            guard .now < deadline, !runner.isOver else {
-                throw StepError(description: "the exercise is still done after \"undo\" of \(undo.name)")
-            }
-            try await Task.sleep(for: .milliseconds(500))
-        }
+        let done = Mismatch(expected: "\"undo\" of \(undo.name) to take effect", actual: "the exercise is done")
+        guard try await poll(within: solution.timeout, complaint: { $0 == nil ? done : nil }) != nil else { return }
+        throw StepError(description: "the exercise is still done after \"undo\" of \(undo.name)")
     }
 
-    /// Light machines have no checkpoints of their memory, so they repeat the steps.
-    private mutating func saveStart() async throws {
-        guard !lab.topology.isLight, !hasCheckpoint else { return }
-        try await runner.createCheckpoint(before: number, values)
-        hasCheckpoint = true
+    // MARK: Variants
+
+    /// Returns a reason for each variant that gets "Done" without being listed as right.
+    ///
+    /// - Throws: ``StepError`` if a variant cannot be judged, or `CancellationError`.
+    mutating func unlistedVariants() async throws -> [Mismatch] {
+        let variants = SolutionVariant.all(of: solution, machines: lab.topology.machines.map(\.name))
+            .filter { !exercise.acceptedVariants.contains($0.name) }
+        guard !variants.isEmpty else {
+            lab.events(.note("The solution of \"\(solution.name)\" has no variant to try"))
+            return []
+        }
+        guard try await !isDone() else {
+            throw StepError(description: "the checks hold already, so they would accept any variant")
+        }
+        try await start.save(for: solution)
+        let pace = try await paceOfSolution()
+        var reasons: [Mismatch] = []
+        for (index, variant) in variants.enumerated() {
+            let refusal = try await refusal(of: variant, pace)
+            let verdict = refusal.map { "refused with \($0.quoted(limit: 100))" } ?? "gets Done"
+            lab.events(.note("Variant \(index + 1)/\(variants.count), \(variant.name): \(verdict)"))
+            guard refusal == nil else { continue }
+            reasons.append(
+                Mismatch(
+                    expected: "a check to refuse the variant \"\(variant.name)\"",
+                    actual: "all of them hold; if it is right, list it under \"accepts\""))
+        }
+        return reasons
     }
 
-    private mutating func returnToStart() async throws {
-        if runner.isOver { throw StepError(description: "the run timed out") }
-        do {
-            let (position, session) = try await LessonUndo(lab: lab.quiet).back(toStep: number)
-            runner = StepRunner(lab: lab, session: session, deadline: runner.deadline, writer: runner.writer)
-            values = lab.values(at: position)
-        } catch {
-            try Task.checkCancellation()
-            throw StepError(description: "cannot return to the start of the exercise: \(error)")
+    private mutating func paceOfSolution() async throws -> Pace {
+        let began = SuspendingClock.now
+        let result = try await run(solution)
+        if result.hasFailed { throw StepError(description: "the solution itself fails: \(result.complaint)") }
+        let (unmet, calm) = try await watch(within: solution.timeout, calm: solution.timeout)
+        if let unmet { throw StepError(description: "the solution itself does not get Done: \(unmet.reason.actual)") }
+        let pace = Pace(duration: .now - began, calm: calm)
+        try await start.restore(after: solution)
+        return pace
+    }
+
+    /// Returns the message that a learner gets for a variant; nil for "Done".
+    private mutating func refusal(of variant: SolutionVariant, _ pace: Pace) async throws -> String? {
+        let limit = pace.duration * 1.5 + .seconds(5)
+        let step = Step(
+            name: variant.name, line: solution.line, action: .run(variant.command, on: variant.place), input: solution.input,
+            until: solution.until.map { Until(within: limit, every: $0.every) }, timeout: limit)
+        let result = try await run(step)
+        if case .error(let reason) = result.verdict {
+            throw StepError(description: "the variant \"\(variant.name)\" could not run: \(reason)")
         }
+        let isRejected = result.hasFailed && result.duration < limit
+        let hasNoEffect = isRejected ? await start.isUnchanged(byFailed: step) : false
+        let (unmet, _) = try await watch(within: hasNoEffect ? .zero : limit, calm: pace.calm * 1.5 + .seconds(3))
+        let message = if let unmet { await messages(of: unmet)[0] } else { String?.none }
+        if unmet == nil || !hasNoEffect { try await start.restore(after: step) }
+        return message
+    }
+
+    /// Waits until the exercise is done, or until neither the message nor the swarm has changed for some time.
+    ///
+    /// - Returns: what is still missing, and the longest time without a change.
+    private func watch(within limit: Duration, calm: Duration) async throws -> (unmet: UnmetCheck?, calm: Duration) {
+        var (last, sample) = (UnmetCheck?.none, SwarmSample?.none)
+        var (since, longest) = (SuspendingClock.now, Duration.zero)
+        _ = try await poll(within: limit) { unmet in
+            defer { last = unmet }
+            guard let unmet else { return nil }
+            let new = await SwarmSample(of: lab)
+            if unmet.message != last?.message || new?.tasks != sample?.tasks || new?.isBusy == true { since = .now }
+            (sample, longest) = (new, max(longest, .now - since))
+            return .now - since < calm ? unmet.reason : nil
+        }
+        return (last, longest)
+    }
+
+    // MARK: Machines
+
+    private func run(_ step: Step) async throws -> StepResult {
+        var values = start.values
+        return try await runner.run(step, number: start.number, values: &values)
+    }
+
+    private func isDone() async throws -> Bool { try await poll(within: .zero) == nil }
+
+    private func poll(
+        within limit: Duration, complaint: (UnmetCheck?) async -> Mismatch? = { $0?.reason }
+    ) async throws -> Mismatch? {
+        var values = start.values
+        return try await runner.poll(exercise.checks, number: start.number, values: &values, within: limit, complaint: complaint)
     }
 }

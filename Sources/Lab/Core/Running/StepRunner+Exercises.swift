@@ -1,91 +1,36 @@
 import LabFile
 
 extension StepRunner {
-    /// The properties of an exercise that a run proves before it does the solution.
-    struct Proofs: OptionSet {
-        let rawValue: Int
-
-        /// The checks do not hold yet. Otherwise they could not tell whether a learner has done the exercise.
-        static let checks = Proofs(rawValue: 1)
-        /// Each typical mistake gets its message.
-        static let mistakes = Proofs(rawValue: 2)
-    }
-
     /// Runs a step and waits until the checks for learners hold, if it has any.
     ///
     /// - Throws: `CancellationError` only.
-    func complete(_ step: Step, number: Int, values: inout [String: String], proofs: Proofs = []) async throws -> StepResult {
-        guard let exercise = step.exercise, !exercise.checks.isEmpty else {
-            return try await run(step, number: number, values: &values)
-        }
+    func complete(_ step: Step, number: Int, values: inout [String: String]) async throws -> StepResult {
         let start = SuspendingClock.now
-        if let reason = try await disprove(exercise, of: step, number: number, values: values, proofs) {
-            return StepResult(
-                number: number, name: step.name, line: step.line, verdict: .failed([reason]),
-                duration: SuspendingClock.now - start)
-        }
         var result = try await run(step, number: number, values: &values)
-        guard result.verdict == .passed else { return result }
-        let deadline = SuspendingClock.now + (step.until?.within ?? step.timeout)
-        while let unmet = try await firstUnmet(exercise.checks, number: number, values: &values) {
-            guard SuspendingClock.now < deadline, !isOver else {
-                result.verdict = .failed([unmet.reason])
-                break
-            }
-            events(.stepRetrying(number: number, unmet.reason))
-            try await Task.sleep(for: .milliseconds(500))
+        guard result.verdict == .passed, let checks = step.exercise?.checks, !checks.isEmpty else { return result }
+        let limit = step.until?.within ?? step.timeout
+        if let reason = try await poll(checks, number: number, values: &values, within: limit) {
+            result.verdict = .failed([reason])
         }
         result.duration = SuspendingClock.now - start
         return result
     }
 
-    /// Returns the first proof that fails.
-    private func disprove(
-        _ exercise: Exercise, of step: Step, number: Int, values: [String: String], _ proofs: Proofs
+    /// Repeats checks until there is nothing to complain about.
+    ///
+    /// - Parameter complaint: receives the first check that does not hold. By default, that is the complaint.
+    /// - Returns: the complaint that remains at the time limit.
+    func poll(
+        _ checks: [Check], number: Int, values: inout [String: String], within limit: Duration,
+        complaint: (UnmetCheck?) async -> Mismatch? = { $0?.reason }
     ) async throws -> Mismatch? {
-        var values = values
-        // Other platforms have checks for steps in which readers only look around. A step of its own has proved those of a puzzle.
-        if proofs.contains(.checks), step.action.changesMachines, !lab.topology.usesRoot, step.puzzle == nil,
-            try await firstUnmet(exercise.checks, number: number, values: &values) == nil
-        {
-            return Mismatch(
-                expected: "a check to fail before the solution",
-                actual: "all of them hold already: nothing shows that a learner is done")
-        }
-        for mistake in proofs.contains(.mistakes) ? exercise.mistakes : [] {
-            if let reason = try await disprove(mistake, exercise.checks, within: step.timeout, number, values) { return reason }
-        }
-        return nil
-    }
-
-    private func disprove(
-        _ mistake: TypicalMistake, _ checks: [Check], within limit: Duration, _ number: Int, _ values: [String: String]
-    ) async throws -> Mismatch? {
-        var values = values
-        let name = mistake.step.name
-        let made = try await run(mistake.step, number: number, values: &values)
-        if case .error(let reason) = made.verdict { return Mismatch(expected: "\(name) to run", actual: reason) }
         let deadline = SuspendingClock.now + limit
-        while true {
-            var captured = values
-            guard let unmet = try await firstUnmet(checks, number: number, values: &captured) else {
-                return Mismatch(expected: "a check to notice \(name)", actual: "all of them hold")
-            }
-            let machines = (try? await lab.machines()) ?? []
-            let messages = (unmet.message.languages.isEmpty ? ["en"] : unmet.message.languages).map {
-                LessonWording(lab.topology, language: $0, values: values, machines: machines).message(unmet)
-            }
-            if messages.contains(where: { $0.contains(mistake.message) }) { break }
-            let reason = Mismatch(
-                expected: "the message after \(name) to contain \(mistake.message.quoted())",
-                actual: "it is \(messages[0].quoted(limit: 400))")
+        while let reason = await complaint(try await obstacleToDone(checks, number: number, values: &values)) {
             guard SuspendingClock.now < deadline, !isOver else { return reason }
             events(.stepRetrying(number: number, reason))
             try await Task.sleep(for: .milliseconds(500))
         }
-        guard let undo = mistake.undo else { return nil }
-        let undone = try await run(undo, number: number, values: &values)
-        return undone.hasFailed ? Mismatch(expected: "\"undo\" of \(name) to succeed", actual: undone.complaint) : nil
+        return nil
     }
 
     /// Returns nil if all checks hold twice in a row, as "Done" requires.

@@ -13,4 +13,23 @@ package struct SwarmSample: Sendable {
     package init(from swarm: any SwarmClient) async throws {
         self.init(nodes: try await swarm.nodes(), services: try await swarm.services(), tasks: try await swarm.tasks())
     }
+
+    /// Asks the machines of a lab in turn. Returns nil if none answers as a manager.
+    init?(of lab: Workspace) async {
+        for machine in (try? await lab.machines()) ?? [] where machine.state == .running {
+            let sample = try? await withTimeout(.seconds(15)) { try await Self(from: lab.fleet.swarm(of: machine.name)) }
+            guard let sample else { continue }
+            self = sample
+            return
+        }
+        return nil
+    }
+
+    /// True while a task is on its way to a node, or starts there. Those that wait for a suitable node do not count.
+    var isBusy: Bool {
+        let early = ["new", "pending", "assigned", "accepted", "preparing", "ready", "starting"]
+        return tasks.contains {
+            ["ready", "running", "complete"].contains($0.desiredState) && early.contains($0.status.state) && !$0.isBlocked
+        }
+    }
 }

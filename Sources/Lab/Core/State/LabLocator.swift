@@ -12,7 +12,7 @@ public struct LabLocator: Sendable {
 
     let directory: URL
     let store: LabStore
-    private static let shippedFolder = ShippedFiles.folder("labs", with: "lab.schema.json")
+    static let shippedFolder = ShippedFiles.folder("labs", with: "lab.schema.json")
 
     /// The labs that come with this program, in name order.
     public static func shipped() -> [Topology] {

@@ -83,6 +83,9 @@ public struct LabStore: Sendable {
         return try LabLock(folder.appending(path: ".\(name).lock"), lab: name)
     }
 
+    /// Takes the names of this store's machines for a lesson that is starting. Returns nil if another one has them.
+    public func lockNames() -> LabLock? { try? lock("machine.names") }
+
     /// Locks the list of faults, which also changes while a command uses the lab.
     func lockFaults(_ name: String) throws -> LabLock { try LabLock(folder.appending(path: ".\(name).faults.lock"), lab: name) }
 

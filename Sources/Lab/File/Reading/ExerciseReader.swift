@@ -23,13 +23,14 @@ struct ExerciseReader {
         guard let text = text(reader, "text", with: hasCommand ? Exercise.solutionVariable : nil) else { return nil }
         var exercise = Exercise(text, hints: readHints(), checks: readChecks())
         exercise.mistakes = entries("mistakes", "mistake", keys: LabKeys.mistake).compactMap { readMistake($0, solution) }
-        exercise.alternatives = entries("alternatives", "alternative", keys: LabKeys.alternative).compactMap { entry in
-            readAttempt(entry, solution).map { .init(step: $0.step, undo: $0.undo) }
+        exercise.alternatives = entries("alternatives", "alternative", keys: LabKeys.alternative).compactMap {
+            readAttempt($0, solution)
         }
+        exercise.isRestartable = reader.bool("restartable") ?? steps.topology.syllabus.isRestartable
         exercise.acceptedVariants = readAcceptedVariants(of: solution)
         exercise.answers = readAnswers()
         exercise.afterwards = self.text(reader, "afterwards", with: hasCommand ? Exercise.solutionVariable : nil)
-        for key in ["mistakes", "alternatives", "accepts", "break"] where reader.has(key) && !reader.has("check") {
+        for key in ["mistakes", "alternatives", "accepts", "break", "restartable"] where reader.has(key) && !reader.has("check") {
             findings.error(reader.keyNode(key), "\"\(key)\" of \(reader.what) needs a \"check\" that notices it")
         }
         let languages = Set(text.languages)
@@ -125,11 +126,11 @@ struct ExerciseReader {
         guard var attempt = readAttempt(entry, solution), entry.require("says"), let message = entry.string("says")
         else { return nil }
         attempt.step.expect = Expectation([ExitExpectation.any])
-        return TypicalMistake(step: attempt.step, message: message, undo: attempt.undo)
+        return TypicalMistake(attempt: attempt, message: message)
     }
 
     /// Reads a command that runs in place of the solution, and the one that takes it back.
-    private func readAttempt(_ entry: MappingReader, _ solution: Step) -> (step: Step, undo: Step?)? {
+    private func readAttempt(_ entry: MappingReader, _ solution: Step) -> Exercise.Attempt? {
         guard entry.require("run"),
             let place = entry.has("on") ? steps.readPlace(entry) : solution.place ?? steps.readPlace(entry)
         else { return nil }
@@ -141,7 +142,7 @@ struct ExerciseReader {
         guard let attempt = step("run") else { return nil }
         var undo = step("undo")
         undo?.until = Until(within: Self.timeout, every: .seconds(1))
-        return (attempt, undo)
+        return .init(step: attempt, undo: undo)
     }
 
     private func readAcceptedVariants(of solution: Step) -> [String] {
@@ -201,7 +202,11 @@ struct ExerciseReader {
             (service.exists, service.image, service.networks) = (exists, entry.string("image"), entry.strings("networks") ?? [])
             service.mode = entry.choice("mode", SwarmGoal.Service.Mode.self)
             (service.command, service.isSpecOnly) = (entry.string("command"), entry.bool("specOnly") ?? false)
-            service.nodes = entry.strings("nodes")?.compactMap { steps.machine($0, entry.keyNode("nodes"), entry.what) }
+            service.nodes = entry.strings("nodes")?.compactMap { name in
+                guard name == "host" else { return steps.machine(name, entry.keyNode("nodes"), entry.what) }
+                findings.error(entry.keyNode("nodes"), "\"nodes\" of \(entry.what) must be machines")
+                return nil
+            }
             if service.isSpecOnly, service.nodes != nil {
                 findings.error(
                     entry.keyNode("nodes"), "\"nodes\" of \(entry.what) examines the tasks, which \"specOnly\" leaves out")

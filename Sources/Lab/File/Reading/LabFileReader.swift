@@ -91,6 +91,9 @@ struct LabFileReader {
         var syllabus = Syllabus()
         guard let lesson = lab.mapping("lesson", "\"lesson\"", keys: LabKeys.lesson) else { return syllabus }
         syllabus.title = lesson.localizedText("title")
+        syllabus.part = lesson.choice("part", Syllabus.Part.self)
+        syllabus.picture = lesson.string("picture")
+        syllabus.isRestartable = lesson.bool("restartable") ?? false
         syllabus.order = lesson.integer("order", in: 0...10_000)
         syllabus.level = lesson.choice("level", Syllabus.Level.self)
         syllabus.duration = lesson.duration("duration")

@@ -22,13 +22,15 @@ enum LabKeys {
             "capture", "onFailure", "timeout", "proof", "files", "text",
         ] + exercise
     /// These need a text.
-    static let exercise = ["hint", "check", "mistakes", "alternatives", "accepts", "answers", "afterwards", "break"]
+    static let exercise = [
+        "hint", "check", "mistakes", "alternatives", "accepts", "answers", "afterwards", "break", "restartable",
+    ]
     /// A step has at most one of these.
     static let actions = ["run", "deploy", "upgrade", "fault", "wait", "checkpoint", "rewind", "suspend", "resume"]
     static let writes = ["write", "read", "on", "timeout"]
     static let deploy = ["files", "name"]
     static let upgrade = ["to", "machines", "drain", "maxFailures"]
-    static let lesson = ["title", "order", "level", "duration", "goals", "summary"]
+    static let lesson = ["title", "part", "picture", "order", "level", "duration", "goals", "summary", "restartable"]
     static let check = ["on", "missing", "exists"] + commandCheck + serviceCheck + nodeCheck
     static let commandCheck = ["run", "input", "expect", "capture", "timeout"]
     static let serviceCheck = ["service", "mode", "image", "replicas", "ports", "networks", "command", "nodes", "specOnly"]

@@ -1,14 +1,16 @@
 /// The simple commands of a shell script, and the lines of its here-documents. All parts are slices of the script.
-struct CommandOutline {
+package struct CommandOutline {
     /// The words of each command. Quotes and substitutions stay in one word.
-    private(set) var commands: [[Substring]] = []
+    package private(set) var commands: [[Substring]] = []
     /// Without their indentation.
     private(set) var documentLines: [Substring] = []
 
+    /// The objects of `docker` that are the same on all managers.
+    package static let swarmObjects: Set<Substring> = ["config", "node", "secret", "service", "stack"]
     /// Commands that begin with one of these are parts of a loop or a condition, and are left out.
     private static let keywords: Set<Substring> = ["for", "while", "until", "do", "done", "if", "then", "else", "fi"]
 
-    init(_ script: String) {
+    package init(_ script: String) {
         var (rest, words) = (script[...], [Substring]())
         var terminator: Substring?
         while let first = rest.first {
@@ -28,6 +30,11 @@ struct CommandOutline {
             }
         }
         add(&words)
+    }
+
+    /// Returns true if all commands are those of `docker` for these kinds of objects.
+    package func isAbout(_ objects: Set<Substring>) -> Bool {
+        commands.allSatisfy { $0.first == "docker" && $0.count > 1 && objects.contains($0[1]) }
     }
 
     /// Returns true if a here-document follows the command with this index.

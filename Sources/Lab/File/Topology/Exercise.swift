@@ -8,10 +8,10 @@ public struct Exercise: Sendable, Equatable {
         public var why: LocalizedText?
     }
 
-    /// Another right solution, with which `lab run` proves that the checks ask for the result.
-    public struct Alternative: Sendable, Equatable {
+    /// A command that `lab run` tries in place of the solution.
+    public struct Attempt: Sendable, Equatable {
         public var step: Step
-        /// Returns to the start of the exercise; nil if `lab` has to do that.
+        /// Returns to the start of the exercise.
         public var undo: Step?
 
         var steps: [Step] { [step] + [undo].compactMap(\.self) }
@@ -24,7 +24,8 @@ public struct Exercise: Sendable, Equatable {
     /// The exercise is done when all of them hold. Without checks and answers, the learner decides.
     public var checks: [Check]
     public var mistakes: [TypicalMistake] = []
-    public var alternatives: [Alternative] = []
+    /// Other right solutions, which prove that the checks ask for the result.
+    public var alternatives: [Attempt] = []
     /// The names of the ``SolutionVariant``s that are right.
     public var acceptedVariants: [String] = []
     /// The exercise is done when the learner has chosen a right one.
@@ -33,6 +34,8 @@ public struct Exercise: Sendable, Equatable {
     public var afterwards: LocalizedText?
     /// The path of the file that the learner edits, on the step's machine.
     public var file: String?
+    /// True if light machines keep the state after this exercise through a power failure.
+    public var isRestartable = false
 
     public init(_ text: LocalizedText, hints: [LocalizedText] = [], checks: [Check] = []) {
         self.text = text
@@ -52,18 +55,14 @@ public struct Exercise: Sendable, Equatable {
     package var references: [String] {
         let texts = ([text] + otherTexts).flatMap(\.versions).map(\.text)
         return texts.flatMap { VariableText($0).references }.filter { $0 != Self.solutionVariable }
-            + (checks.map(\.probe) + mistakes.flatMap(\.steps) + alternatives.flatMap(\.steps)).flatMap(\.references)
+            + (checks.map(\.probe) + (mistakes.map(\.attempt) + alternatives).flatMap(\.steps)).flatMap(\.references)
     }
 }
 
 /// A wrong way to do an exercise, with which `lab run` proves the messages of its checks.
 public struct TypicalMistake: Sendable, Equatable {
-    /// Makes the mistake. Its command may fail.
-    public var step: Step
+    /// Its command may fail. It needs no undo if the solution works in spite of it.
+    public var attempt: Exercise.Attempt
     /// A part of the message that the learner must get.
     public var message: String
-    /// Takes the mistake back; nil if the solution works in spite of it.
-    public var undo: Step?
-
-    var steps: [Step] { [step] + [undo].compactMap(\.self) }
 }

@@ -52,16 +52,17 @@ public struct LessonFolder: Sendable {
         let paths = markdown.matches(of: #/!\[[^\]]*\]\(<?([^)\s>]+)|<img\b[^<>]*?\bsrc=["']?([^"'\s<>]+)/#).compactMap {
             $0.1 ?? $0.2
         }
-        var pictures: [String: String] = [:]
-        for path in paths.prefix(12).map(String.init) {
-            let name = URL(filePath: path.removingPercentEncoding ?? path)
-            // Platforms serve a scenario's pictures under addresses of their own.
-            guard let type = Self.pictureTypes[name.pathExtension.lowercased()], !path.contains("://"),
-                let file = file(path.removingPercentEncoding ?? path) ?? file("assets/\(name.lastPathComponent)"),
-                let content = Self.content(of: file, limit: Self.maxPictureSize)
-            else { continue }
-            pictures[path] = "data:image/\(type);base64,\(content.base64EncodedString())"
-        }
-        return pictures
+        return paths.prefix(12).map(String.init).reduce(into: [:]) { $0[$1] = picture(at: $1) }
+    }
+
+    /// Returns a picture as a `data:` address; nil if the folder lacks it.
+    public func picture(at path: String) -> String? {
+        let name = URL(filePath: path.removingPercentEncoding ?? path)
+        // Platforms serve a scenario's pictures under addresses of their own.
+        guard let type = Self.pictureTypes[name.pathExtension.lowercased()], !path.contains("://"),
+            let file = file(path.removingPercentEncoding ?? path) ?? file("assets/\(name.lastPathComponent)"),
+            let content = Self.content(of: file, limit: Self.maxPictureSize)
+        else { return nil }
+        return "data:image/\(type);base64,\(content.base64EncodedString())"
     }
 }

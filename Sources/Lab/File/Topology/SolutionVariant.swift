@@ -10,10 +10,8 @@ public struct SolutionVariant: Sendable, Equatable {
     /// Other options that have no value.
     private static let switches: Set<Substring> = [
         "--attachable", "--autolock", "--force", "--force-new-cluster", "--init", "--internal", "--prune", "--read-only", "--rm",
-        "--rollback", "--rotate", "--with-registry-auth", "-i", "-it",
+        "--password-stdin", "--rollback", "--rotate", "--swarm", "--swarm-master", "--with-registry-auth", "-i", "-it",
     ]
-    /// The objects of `docker` that are the same on all managers.
-    private static let swarmObjects: Set<Substring> = ["config", "node", "secret", "service", "stack"]
 
     /// Returns the variants of a step's command; none for other actions.
     ///
@@ -44,8 +42,9 @@ public struct SolutionVariant: Sendable, Equatable {
         var variants = changes.map { name, part, replacement in
             Self(name: name, command: text[..<part.startIndex] + replacement + text[part.endIndex...], place: place)
         }
-        let isSwarmWide = outline.commands.allSatisfy { $0.first == "docker" && $0.count > 1 && swarmObjects.contains($0[1]) }
-        if case .machine(let own) = place, !isSwarmWide, let other = machine(after: own, among: machines) {
+        if case .machine(let own) = place, !outline.isAbout(CommandOutline.swarmObjects),
+            let other = machine(after: own, among: machines)
+        {
             variants.append(Self(name: "on \(other)", command: text, place: .machine(other)))
         }
         return numbered(variants)
@@ -53,8 +52,10 @@ public struct SolutionVariant: Sendable, Equatable {
 
     /// Returns the words after the program and its subcommands, up to a pipe.
     private static func arguments(in words: [Substring]) -> [Substring] {
-        let own = words.drop { $0 == "sudo" }
-        let hasObject = own.dropFirst().first.map { swarmObjects.union(["network", "swarm", "volume"]).contains($0) } == true
+        let login = words.first == "ssh" ? 2 : words.starts(with: ["docker-machine", "ssh"]) ? 3 : 0
+        let own = words.dropFirst(login).drop { $0 == "sudo" }
+        let objects = CommandOutline.swarmObjects.union(["network", "swarm", "volume"])
+        let hasObject = own.dropFirst().first.map(objects.contains) == true
         let start = ["docker", "docker-machine", "systemctl"].contains(own.first) ? (hasObject ? 3 : 2) : 1
         return Array(own.dropFirst(start).prefix { $0 != "|" && !$0.hasPrefix("<") && !$0.hasPrefix(">") })
     }

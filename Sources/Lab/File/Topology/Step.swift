@@ -22,7 +22,7 @@ public struct Step: Sendable, Equatable {
         case check
         /// Commands that a learner types into open shells. Only lessons of other platforms have such steps.
         case type([TypedCommand])
-        /// Passes if all checks hold, or else if one does not. Only puzzles have such steps.
+        /// Passes if all checks hold, or else if one does not. Only puzzles and exams have such steps.
         case examine([Check], hold: Bool)
 
         /// Why the action needs virtual machines; nil if containers can do it, too.

@@ -35,6 +35,8 @@ public struct Topology: Sendable {
     /// The seed that has chosen the puzzle and the constants.
     public private(set) var seed: Int?
     public var syllabus = Syllabus()
+    /// False if learners get neither hints nor solutions.
+    public var allowsHelp = true
     public var writes: Writes?
     public var steps: [Step]
 
@@ -114,6 +116,12 @@ public struct Topology: Sendable {
 
     /// True if the lab has exercises for learners.
     public var isLesson: Bool { steps.contains { $0.exercise != nil } }
+
+    /// Returns true if light machines may return to the state after this step by a restart. Its checks then show whether they have.
+    package func isRestartable(after number: Int) -> Bool {
+        guard steps.indices.contains(number - 1), let exercise = steps[number - 1].exercise else { return false }
+        return exercise.isRestartable && !exercise.checks.isEmpty
+    }
 
     /// True if a learner needs a shell on the host.
     public var usesHostShell: Bool {

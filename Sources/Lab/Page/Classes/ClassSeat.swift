@@ -31,6 +31,8 @@ actor ClassSeat {
         var language: String
         /// The addresses of the other hosts, in case that this one fails.
         var hosts: [String]
+        /// The number of the exam's current section, starting at 1, and that of all.
+        var section, sections: Int?
     }
 
     nonisolated let state = PageState()
@@ -38,9 +40,10 @@ actor ClassSeat {
     private(set) var status: ClassStatus.Seat
     private let queue: ClassQueue
     private let proxy: ServiceProxy?
-    private let open: @Sendable () async throws -> Workspace
+    private let open: @Sendable (_ section: Int) async throws -> Workspace
     private let language: String
     private var hosts: [String] = []
+    private var sitting: ExamSitting?
     private var lab: ClassLab?
     private var page: LivePage?
     private var clients: [UUID: Role] = [:]
@@ -57,11 +60,11 @@ actor ClassSeat {
 
     /// - Parameters:
     ///   - status: the last known one, also from before a restart.
-    ///   - open: finds the lab and its machines.
+    ///   - open: finds the lab and its machines, for a section of the exam.
     init(
         _ student: ClassRoster.Student, status: ClassStatus.Seat?, language: String, queue: ClassQueue,
-        proxy: ServiceProxy? = nil,
-        open: @escaping @Sendable () async throws -> Workspace
+        proxy: ServiceProxy? = nil, sitting: ExamSitting? = nil,
+        open: @escaping @Sendable (_ section: Int) async throws -> Workspace
     ) {
         self.student = student
         self.queue = queue
@@ -71,6 +74,9 @@ actor ClassSeat {
         self.status = status ?? .init(number: student.number, finishedSteps: student.finishedSteps)
         self.status.phase = .waiting
         self.status.isOnline = false
+        self.sitting = sitting
+        self.status.record = sitting?.record
+        if student.record?.section != sitting?.record.section { self.student.finishedSteps = 0 }
     }
 
     // MARK: The lab
@@ -104,6 +110,7 @@ actor ClassSeat {
     }
 
     private func keepUp() async throws {
+        if sitting?.record.hasFormerLab == true { try await leaveSection() }
         let lab = try await findLab()
         if mustBeginAgain {
             await show(.preparing, "")
@@ -126,11 +133,23 @@ actor ClassSeat {
         try await page?.run()
     }
 
+    /// Makes room for the next section of the exam.
+    private func leaveSection() async throws {
+        await lab?.workstation?.disconnect()
+        (lab, page, status.finishedSteps, student.finishedSteps) = (nil, nil, 0, 0)
+        await state.replace("", with: [:])
+        await show(.preparing, "")
+        try await sitting?.removeFormerLab()
+        try sitting?.noteRemoval()
+        status.record = sitting?.record
+    }
+
     private func findLab() async throws -> ClassLab {
         if let lab { return lab }
-        var workspace = try await open()
+        let section = sitting?.record.section ?? 0
+        var workspace = try await open(section)
         workspace.events = { [weak self] event in Task { await self?.note(event) } }
-        let lab = ClassLab(workspace)
+        let lab = ClassLab(workspace, lesson: sitting?.exam.lesson(ofSection: section, from: workspace.topology))
         self.lab = lab
         var options = LivePage.Options(language: language, hasLesson: workspace.topology.isLesson, pausesWithoutClients: true)
         (options.maxCheckpoints, options.proxy) = (6, proxy)
@@ -147,7 +166,7 @@ actor ClassSeat {
                 throw error
             }
         }
-        options.followLesson = { [weak self] in await self?.follow($0) }
+        options.followLesson = { [weak self] in await self?.follow($0, inSection: section) }
         page = LivePage(lab.lab, shells: lab.shells, options: options, state: state)
         return lab
     }
@@ -159,27 +178,45 @@ actor ClassSeat {
         case .note(let text): await show(.preparing, text)
         case .machine(let name, let text), .machineDone(let name, let text), .machineFailed(let name, let text):
             await show(.preparing, "\(name): \(text)")
-        case .stepStarted(let number, let count, let name): await show(.preparing, "\(number)/\(count) \(name)")
+        case .stepStarted(let number, let count, let name):
+            await show(.preparing, "\(number)/\(count)" + (sitting == nil ? " \(name)" : ""))
         case .stepRetrying, .stepFinished: break
         }
     }
 
-    private func follow(_ view: LessonView) async {
-        guard !view.exercises.isEmpty else { return }
+    private func follow(_ view: LessonView, inSection section: Int) async {
+        guard !view.exercises.isEmpty, section == sitting?.record.section ?? 0 else { return }
         status.finishedSteps = view.finishedSteps
-        status.exercises = view.exercises.count
-        let title = view.current.map { view.exercises[$0].title } ?? ""
-        let exercise = view.current.map { $0 + 1 }
+        let exercise = view.current.map { (sitting?.record.earlierExercises ?? 0) + $0 + 1 }
         if exercise != status.exercise { (status.since, status.helpSince) = (Date(), nil) }
-        (status.missing, status.effort) = (view.missing.map { String($0.prefix(500)) }, view.effort)
+        (status.exercise, status.title) = (exercise, view.current.map { view.exercises[$0].title } ?? "")
+        (status.missing, status.summaries) = (view.missing.map { String($0.prefix(500)) }, view.summaries)
+        status.translate(to: language)
+        (status.exercises, status.done, status.effort) = (
+            view.exercises.count, view.exercises.count(where: \.isDone), view.effort
+        )
         status.shown = view.exercises.indices.filter { view.exercises[$0].isSolved }.map { $0 + 1 }
-        (status.exercise, status.title) = (exercise, title)
         switch view.phase {
         case .stuck(let reason): status.detail = reason
         case .busy(let operation) where isReturning: status.detail = operation
         default: status.detail = view.notice ?? ""
         }
+        grade(view)
+        await lab?.workstation?.use(language: view.language)
         await publish()
+    }
+
+    /// Replaces the counts of a section by those of the whole exam, and ends a section that is finished.
+    private func grade(_ view: LessonView) {
+        guard let effort = sitting?.record.effort(with: view.effort) else { return }
+        do { try sitting?.follow(view) } catch { status.detail = "cannot save the result: \(error)" }
+        guard let record = sitting?.record else { return }
+        let marks = Array(record.marks.joined())
+        (status.record, status.effort, status.exercises, status.done) = (record, effort, marks.count, record.done)
+        status.shown = marks.indices.filter { marks[$0] == .shown }.map { $0 + 1 }
+        guard record.hasFormerLab else { return }
+        (status.exercise, status.finishedSteps) = (record.earlierExercises + 1, 0)
+        work?.cancel()
     }
 
     private func setReturning(_ isReturning: Bool) async {
@@ -245,7 +282,8 @@ actor ClassSeat {
                 number: student.number, name: student.name, phase: status.phase, detail: status.detail, isUp: isUp,
                 ahead: place?.ahead, isOnline: status.isOnline, isWatched: clients.values.contains(.trainer), isReset: isReset,
                 needsHelp: status.helpSince != nil, guest: guest,
-                language: language, hosts: hosts))
+                language: language, hosts: hosts, section: sitting.map { $0.record.section + 1 },
+                sections: sitting?.exam.sections.count))
     }
 
     // MARK: Browsers

@@ -8,8 +8,8 @@ import NIOCore
 public actor Classroom {
     /// The machines of this host, and what the class needs from them.
     public struct Host: Sendable {
-        /// Finds the lab of a student, and the machines of an instance.
-        public var open: @Sendable (ClassRoster, _ instance: String) async throws -> Workspace
+        /// Finds the lab of a student, or that of an exam's section, and the machines of an instance.
+        public var open: @Sendable (ClassRoster, _ instance: String, _ section: Int) async throws -> Workspace
         /// Takes all labs of an instance down.
         public var remove: @Sendable (_ instance: String) async throws -> Void
         /// Issues a certificate for names of this host, and returns PEM files in a folder.
@@ -18,7 +18,7 @@ public actor Classroom {
         public var log: @Sendable (String) -> Void
 
         public init(
-            open: @escaping @Sendable (ClassRoster, String) async throws -> Workspace,
+            open: @escaping @Sendable (ClassRoster, String, Int) async throws -> Workspace,
             remove: @escaping @Sendable (String) async throws -> Void,
             certify: @escaping @Sendable (URL, [String]) async throws -> (certificate: URL, key: URL),
             log: @escaping @Sendable (String) -> Void
@@ -41,7 +41,7 @@ public actor Classroom {
 
         enum Key: String, CodingKey {
             case name, number, phase, detail, exercise, exercises, title, since, isOnline, missing, shown, needsHelp, hints,
-                undos, wrongAnswers, began, finished
+                undos, wrongAnswers, began, finished, done, summaries, record
         }
 
         func encode(to encoder: any Encoder) throws {
@@ -58,6 +58,9 @@ public actor Classroom {
             try values.encode(seat.missing ?? "", forKey: .missing)
             try values.encode(seat.shown ?? [], forKey: .shown)
             try values.encode(seat.helpSince != nil, forKey: .needsHelp)
+            try values.encode(seat.done ?? 0, forKey: .done)
+            try values.encodeIfPresent(seat.summaries, forKey: .summaries)
+            try values.encodeIfPresent(seat.record, forKey: .record)
             let effort = seat.effort ?? .init()
             try values.encode(effort.hints, forKey: .hints)
             try values.encode(effort.undos, forKey: .undos)
@@ -155,6 +158,7 @@ public actor Classroom {
     /// Adds and removes students. Changes nothing if it fails.
     func apply(_ new: ClassRoster?) throws {
         let change = RosterChange(from: roster, to: new, existing: instances)
+        let sittings = try change.added.map { student in try new.flatMap { try sitting(of: student, $0) } }
         if let new, !change.added.isEmpty {
             // Note them first, so that none is forgotten after a crash.
             let instances = instances.union(change.added.map(new.instance))
@@ -163,18 +167,27 @@ public actor Classroom {
         }
         roster = new
         for instance in change.removed { remove(instance) }
-        if let new { for student in change.added { add(student, new) } }
+        if let new { for (student, sitting) in zip(change.added, sittings) { add(student, new, sitting) } }
         for student in change.renamed {
             guard let place = new.flatMap({ places[$0.instance(of: student)] }) else { continue }
             Task { await place.seat.rename(student) }
         }
     }
 
-    private func add(_ student: ClassRoster.Student, _ roster: ClassRoster) {
+    private func sitting(of student: ClassRoster.Student, _ roster: ClassRoster) throws -> ExamSitting? {
+        let instance = roster.instance(of: student)
+        return try roster.exam.map { exam in
+            try ExamSitting(exam, of: student, seed: roster.seed(of: instance), store: store) { [host] in
+                try await host.remove(instance)
+            }
+        }
+    }
+
+    private func add(_ student: ClassRoster.Student, _ roster: ClassRoster, _ sitting: ExamSitting?) {
         let instance = roster.instance(of: student)
         let seat = ClassSeat(
             student, status: former.first { $0.number == student.number }, language: roster.language, queue: queue, proxy: proxy,
-            open: { [host] in try await host.open(roster, instance) })
+            sitting: sitting, open: { [host] in try await host.open(roster, instance, $0) })
         let removal = removals[instance]
         places[instance] = Place(
             seat: seat,
@@ -227,6 +240,7 @@ public actor Classroom {
         await overview.replace("seat/", with: entries)
         await overview.set(
             "class", ["name": name, "host": ProcessInfo.processInfo.hostName, "language": roster?.language ?? "en"])
+        await overview.set("exam", roster?.exam?.labels.flatMap(\.self))
         await overview.set("time", Self.time())
         guard seats != status.seats else { return }
         for seat in seats {

@@ -46,6 +46,40 @@ import Testing
         #expect(try await complaint("accepts: without --force", variants: true) == "")
     }
 
+    @Test func `a variant that cannot run is an error, and no refusal`() async throws {
+        let isDone = Mutex(false)
+        let fixture = LabFixture(
+            FakeFleet { _, command in
+                if command == "create onex" { throw LabError("the machine does not answer") }
+                if command == "clear" || command == "create one" { isDone.withLock { $0 = command != "clear" } }
+                return CommandResult(status: command != "list" || isDone.withLock { $0 } ? 0 : 1, stdout: "")
+            })
+        defer { fixture.end() }
+        var lab = try fixture.workspace(
+            """
+            name: t
+            machines: {a: {role: none}}
+            steps: [{on: a, run: clear}, {text: x, on: a, run: create one, check: {on: a, run: list, missing: none}}]
+            """)
+        lab.topology.isLight = true
+        _ = try await LabUp(lab).run()
+        var options = LabRunner.Options()
+        options.variants = try Pattern("^")
+        let verdict = try await LabRunner(lab, options: options).run().results[1].verdict
+        #expect(verdict == .error(#"the variant "onex for one" could not run: the machine does not answer"#))
+    }
+
+    @Test(arguments: [
+        ("check: {service: s}, accepts: [without nothing]", "has no variant"), ("check: {service: s, nodes: [b]}", #""b""#),
+        ("check: {service: s, nodes: host}", "must be machines"),
+        ("check: {service: s, nodes: a, specOnly: true}", "examines the tasks"),
+        ("check: {service: s, specOnly: perhaps}", "specOnly"), ("restartable: true", #"needs a "check""#),
+    ])
+    func `a wrong key of an exercise is named`(keys: String, message: String) {
+        let file = "name: t\nmachines: {a: none}\nsteps: [{text: x, on: a, run: create one, \(keys)}]"
+        #expect(TopologyReader.read(file).diagnostics.contains { $0.message.contains(message) })
+    }
+
     @Test func `a search that would try nothing is refused`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }

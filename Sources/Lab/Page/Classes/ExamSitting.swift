@@ -1,0 +1,46 @@
+import LabClasses
+import LabCore
+
+/// One student's way through an exam. Each result is on the disk before anybody sees it.
+struct ExamSitting: Sendable {
+    let exam: Exam
+    private(set) var record: ExamRecord
+    private let student: Int
+    private let store: ClassStore
+    private let removeLab: @Sendable () async throws -> Void
+
+    /// Continues with the results on this host, or with those from another one if it has got further.
+    ///
+    /// - Parameter removeLab: removes all machines of the student.
+    init(
+        _ exam: Exam, of student: ClassRoster.Student, seed: Int, store: ClassStore,
+        removeLab: @escaping @Sendable () async throws -> Void
+    ) throws {
+        (self.exam, self.student, self.store, self.removeLab) = (exam, student.number, store, removeLab)
+        let new = ExamRecord(for: exam, seed: seed)
+        let known = [try store.record(of: student.number), student.record].compactMap(\.self)
+            .filter { $0.marks.map(\.count) == new.marks.map(\.count) && $0.marks.indices.contains($0.section) }
+        record = known.max { ($0.section, $0.done) < ($1.section, $1.done) } ?? new
+    }
+
+    mutating func follow(_ view: LessonView) throws {
+        var new = record
+        new.follow(view)
+        try replaceRecord(by: new)
+    }
+
+    /// Removes the machines of the section before. Call ``noteRemoval()`` afterwards.
+    func removeFormerLab() async throws { try await removeLab() }
+
+    mutating func noteRemoval() throws {
+        var new = record
+        new.hasFormerLab = false
+        try replaceRecord(by: new)
+    }
+
+    private mutating func replaceRecord(by new: ExamRecord) throws {
+        guard new != record else { return }
+        try store.save(new, of: student)
+        record = new
+    }
+}

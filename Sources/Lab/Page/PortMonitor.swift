@@ -1,0 +1,90 @@
+import DockerAPI
+import LabCore
+
+/// Asks each node at each published port while a browser shows the page, and publishes the last answers.
+actor PortMonitor {
+    /// A port of one machine.
+    private struct Door: Hashable, Sendable {
+        var port: Int
+        var machine: String
+    }
+
+    /// The value `port/NUMBER`. The answers are in `answers/NUMBER/MACHINE`.
+    private struct Entry: Encodable {
+        var isHostMode: Bool
+        var machines: [String]
+    }
+
+    private let state: PageState
+    private var entries: [Int: Entry] = [:]
+    private var addresses: [String: String] = [:]
+    /// The newest state of the swarm, to recognise who answers.
+    private var tasks: [SwarmTask] = []
+    private var answers: [Door: [PageEntries.Answer]] = [:]
+    private var lastRequests: [Door: SuspendingClock.Instant] = [:]
+    private var firstAnswers: [Int: SuspendingClock.Instant] = [:]
+    private var lastChange = SuspendingClock.now
+
+    private static let (maxPorts, maxAnswers) = (8, 60)
+    /// The most requests at once. In a larger lab, the nodes take turns.
+    private static let maxRequests = 24
+    /// The time after a port's first answer in which other nodes may still open it.
+    private static let opening = Duration.seconds(5)
+
+    init(publishingTo state: PageState) { self.state = state }
+
+    func update(_ live: LiveLab) {
+        (tasks, lastChange) = (live.tasks, .now)
+        addresses = live.machines.reduce(into: [:]) { $0[$1.name] = $1.machine?.state == .running ? $1.machine?.address : nil }
+        let nodes = live.machines.filter { $0.node != nil && addresses[$0.name] != nil }
+        var all = live.hostPorts.mapValues { ids in
+            Entry(isHostMode: true, machines: nodes.filter { ids.contains($0.node?.id ?? "") }.map(\.name))
+        }
+        for port in live.meshPorts { all[port] = Entry(isHostMode: false, machines: nodes.map(\.name)) }
+        entries = Dictionary(uniqueKeysWithValues: all.sorted { $0.key < $1.key }.prefix(Self.maxPorts).map { ($0, $1) })
+    }
+
+    func run() async throws {
+        while true {
+            let doors = Set(entries.flatMap { port, entry in entry.machines.map { Door(port: port, machine: $0) } })
+            answers = answers.filter { doors.contains($0.key) }
+            lastRequests = lastRequests.filter { doors.contains($0.key) }
+            firstAnswers = firstAnswers.filter { entries[$0.key] != nil }
+            if await state.hasClients {
+                let longAgo = SuspendingClock.now - .seconds(3600)
+                let due = doors.sorted { lastRequests[$0] ?? longAgo < lastRequests[$1] ?? longAgo }.prefix(Self.maxRequests)
+                await withTaskGroup(of: Void.self) { group in for door in due { group.addTask { await self.ask(door) } } }
+            }
+            await state.replace("port/", with: Dictionary(entries.map { ("port/\($0)", $1) }) { $1 })
+            await state.replace("answers/", with: Dictionary(answers.map { ("answers/\($0.port)/\($0.machine)", $1) }) { $1 })
+            try await pause()
+        }
+    }
+
+    private func pause() async throws {
+        let latest = answers.values.map { $0.suffix(5).map { $0.milliseconds == nil } }
+        // The length of a silence needs more answers, but not a node that stays silent.
+        let isFailing = latest.contains { $0.contains(true) && $0.contains(false) }
+        try await Task.sleep(for: isFailing ? .milliseconds(250) : .seconds(1))
+        guard !latest.contains(where: { $0.contains(true) }) else { return }
+        // While nothing happens, a new answer is not worth the time to draw it.
+        let next = SuspendingClock.now + .seconds(4)
+        while SuspendingClock.now < next, SuspendingClock.now - lastChange > .seconds(15) {
+            try await Task.sleep(for: .milliseconds(250))
+        }
+    }
+
+    private func ask(_ door: Door) async {
+        guard let address = addresses[door.machine] else { return }
+        lastRequests[door] = .now
+        let answer = await PortWatch(port: door.port).ask(address)
+        if answer.duration != nil, firstAnswers[door.port] == nil { firstAnswers[door.port] = .now }
+        // A service that is still starting is not silent.
+        let isOpen = firstAnswers[door.port].map { .now - $0 > Self.opening } ?? false
+        guard answer.duration != nil || answers[door] != nil || isOpen else { return }
+        // A page may also name the containers that it has asked itself.
+        let lines = answer.text.split(separator: "\n").lazy.map(String.init)
+        let task = lines.compactMap { [tasks] line in tasks.first { $0.isNamed(in: line) } }.first
+        answers[door] = (answers[door] ?? []).suffix(Self.maxAnswers - 1) + [.init(answer, task: task?.id)]
+    }
+}

@@ -1,0 +1,64 @@
+import LabFakes
+import Testing
+
+@testable import LabCore
+@testable import LabFile
+
+@Suite(.timeLimit(.minutes(5))) struct LessonUndoTests {
+    private func lightLab(_ lesson: LessonFixture, settings: String, first: String = "") async throws -> Workspace {
+        var lab = try lesson.lab.workspace(
+            LessonFixture.lesson.replacing("steps:", with: "lesson: {\(settings)}\nsteps:")
+                .replacing("    run: create one\n", with: "    run: create one\n    \(first)\n"))
+        lab.topology.isLight = true
+        _ = try await LabUp(lab).run()
+        return lab
+    }
+
+    @Test(arguments: [("restartable: true", "", true), ("restartable: true", "restartable: false", false), ("", "", false)])
+    func `light machines restart from a checkpoint only where the lesson allows it`(
+        settings: String, first: String, restarts: Bool
+    ) async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        try await lesson.learn(in: lightLab(lesson, settings: settings, first: first)) { guide in
+            try await lesson.wait("the first exercise") { $0.missing != nil }
+            lesson.names = ["one"]
+            try await lesson.wait("its end") { $0.phase == .done }
+            await guide.send(.next)
+            try await lesson.wait("the second exercise") { $0.current == 1 }
+            await guide.send(.undo(to: 1))
+            try await lesson.wait("the undo") { $0.rewinds == 1 && $0.phase == .learning }
+            #expect(lesson.lab.fleet.calls.count { $0 == "create a" } == (restarts ? 1 : 2))
+        }
+    }
+
+    @Test func `an undo removes the checkpoints of the work that it takes back`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        let lab = try lesson.lab.workspace(LessonFixture.lesson)
+        _ = try await LabUp(lab).run()
+        try await lesson.learn(in: lab) { guide in
+            try await lesson.wait("the first exercise") { $0.missing != nil }
+            lesson.names = ["one"]
+            try await lesson.wait("its end") { $0.phase == .done }
+            lesson.names = []
+            await guide.send(.undo(to: 0))
+            try await lesson.wait("the undo") { $0.rewinds == 1 && $0.phase == .learning }
+            #expect(try LabCheckpoints(lab).all().map(\.name) == ["step-2"])
+        }
+    }
+
+    @Test func `without help, a learner gets no solution`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        var lab = try await lightLab(lesson, settings: "")
+        lab.topology = ExerciseChoice([1], allowsHelp: false).applied(to: lab.topology)
+        try await lesson.learn(in: lab) { guide in
+            try await lesson.wait("the exercise") { $0.missing != nil && $0.hintsLeft == 0 }
+            #expect(await guide.typedSolution().isEmpty)
+            for command in [LessonGuide.Command.solve, .undo(to: 0)] { await guide.send(command) }
+            try await lesson.wait("the undo") { $0.rewinds == 1 }
+            #expect(lesson.names == ["base"])
+        }
+    }
+}

@@ -1,0 +1,63 @@
+"""An exam of two students in Chromium, with light machines."""
+
+import csv
+import io
+import re
+from pathlib import Path
+
+import pytest
+from learner import Learner
+from pages import lab, serving
+from playwright.sync_api import Page, expect
+
+FOLDER = Path(__file__).parent
+
+
+def rows(text: str) -> list[list[str]]:
+    """Returns the points and marks of each student."""
+    table = list(csv.reader(io.StringIO(text)))
+    return [row[table[0].index("points") :] for row in table]
+
+
+def test_an_exam_gives_points_for_what_a_student_did_alone(page: Page, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    sections = [f"{FOLDER}/exam.yaml:2-4", f"{FOLDER}/puzzles.yaml", f"{FOLDER}/puzzles.yaml"]
+    options = ["--students", "Ada,Bob", "--address", "127.0.0.1", "--port", "8444", "--overcommit", "--language", "en"]
+    try:
+        address, key = re.findall(r"\(Ada\) can begin at (https://\S+) with key (\S+)", lab("class", "up", "--exam", *sections, *options))[0]
+        with serving("class", "open", "--no-browser", "exam") as overview:
+            page.goto(f"{address}/#{key}")
+            ada, trainer = Learner(page), page.context.new_page()
+            expect(ada.lesson).to_contain_text(re.compile(r"Write \d+ into copy.*There is no copy"))
+            expect(ada.lesson.locator("menu button")).to_have_text(["Skip", "Undo", "Next"])
+            page.get_by_role("button", name="fr", exact=True).click()
+            expect(ada.lesson).to_contain_text("pas de copie")
+            trainer.goto(overview)
+            expect(trainer.locator(".student").first).to_contain_text(re.compile("1/5 Copy.*There is no copy"))
+
+            ada.type("one", "cp number copy")
+            expect(trainer.locator("#results tr").nth(1)).to_contain_text("1/5")
+            ada.go_on()
+            ada.lesson.get_by_role("button", name="Wrong").click()
+            ada.lesson.get_by_role("button", name="Right").click()
+            ada.go_on()
+            ada.confirm(ada.enabled("skip"))
+            puzzles = []
+            for section in (2, 3):
+                expect(page.locator("#seat")).to_contain_text(f"{section} of 3")
+                expect(ada.lesson).to_contain_text("A file is in the way")
+                puzzles.append(ada.lesson.locator("h2").inner_text())
+                ada.type("one", "rm *")
+                ada.enabled("next").click()
+            assert sorted(puzzles) == ["Puzzle a", "Puzzle b"]
+            expect(trainer.locator("#results tr").nth(1).locator("td")).to_have_text(["3/5", "0", "✓", "✗", "○", "✓", "✓"])
+            with trainer.expect_download() as download:
+                trainer.get_by_role("button", name="Save as CSV").click()
+            from_page = rows(Path(download.value.path()).read_text(encoding="utf-8-sig"))
+        assert re.search(r"Ada +3/5 +0 +passed +wrong +shown +passed +passed", lab("class", "ls", "exam"))
+    finally:
+        lab("class", "down", "exam")
+    saved = rows(Path("exam-results.csv").read_text(encoding="utf-8-sig"))
+    assert saved == from_page
+    assert [row[:6] for row in saved[1:]] == [["3", "1", "0", "0", "1", "1"], ["0", "", "", "", "", ""]]
+    assert saved[1][6] != saved[2][6], "the students have the same seeds"

@@ -156,6 +156,10 @@ test-build: sudo test-compile page
 test-optimized: test-build archives
 	@SWARMLAB_PROGRAMS_ONLY=1 $(COMPILE_RELEASE) --choose='--product swarmd' $(OPTIMIZED) swarmd
 
+# The test environment has no internet.
+test-newer-engine: test-build
+	bin/machine image engine 28 >/dev/null
+
 test-packages: test-build
 	scripts/package $(PACKAGES)
 

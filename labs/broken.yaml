@@ -8,7 +8,9 @@ description:
   fr: Un swarm, un symptôme, et rien d'autre. Trouvez la cause, et réparez-la.
 lesson:
   title: {en: A broken swarm, fr: Un swarm en panne}
-  order: 140
+  part: practice
+  picture: diagrams/broken.svg
+  order: 300
   level: advanced
   duration: 15m
   goals:
@@ -195,6 +197,9 @@ steps:
     run: |-
       ssh ${worker} sudo iptables -D INPUT -p udp --dport 4789 -j DROP
       ssh ${worker} sudo sed -i /4789/d /etc/iptables/rules.v4
+    alternatives:
+      - run: ssh ${worker} 'sudo systemctl disable firewall && sudo iptables -I INPUT -p udp --dport 4789 -j ACCEPT'
+        undo: ssh ${worker} 'sudo systemctl enable firewall && sudo iptables -D INPUT -p udp --dport 4789 -j ACCEPT'
     mistakes:
       - run: docker node update --availability drain ${worker}
         says: five working nodes
@@ -225,6 +230,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker service update --detach --image swarmlab/shop:2 api
+    alternatives:
+      - run: docker service rollback --detach api
+        undo: docker service update --detach --no-resolve-image --image swarmlab/shop:2.0 api
     mistakes:
       - run: docker service update --detach --force api
         says: its number of tasks
@@ -246,6 +254,10 @@ steps:
     hint: *hints
     check: *healthy
     fault: {start: [manager-2, manager-3]}
+    alternatives:
+      - on: host
+        run: docker-machine start manager-3 && docker-machine start manager-2
+        undo: docker-machine kill manager-2 manager-3
     mistakes:
       - on: manager-1
         run: docker node rm --force manager-2
@@ -276,6 +288,9 @@ steps:
     run: |-
       docker node update --label-add storage=ssd worker-1
       docker node update --label-rm storage worker-2
+    alternatives:
+      - run: docker service update --detach --constraint-rm node.labels.storage==ssd --constraint-add node.hostname==worker-1 db
+        undo: docker service rollback --detach db
     mistakes:
       - run: ssh worker-2 "docker run --rm -v orders:/data swarmlab/shop:2 sh -c 'echo 1 book >/data/orders'"
         says: does not show its orders
@@ -317,6 +332,9 @@ steps:
     run: |-
       ssh ${worker} sudo ip link set eth0 mtu 1500
       ssh ${worker} 'sudo rm /etc/systemd/network/*/mtu.conf'
+    alternatives:
+      - run: ssh ${worker} 'sudo sed -i s/1280/1500/ /etc/systemd/network/*/mtu.conf && sudo ip link set eth0 mtu 1500'
+        undo: ssh ${worker} 'sudo sed -i s/1500/1280/ /etc/systemd/network/*/mtu.conf && sudo systemctl restart card && sudo ip link set eth0 mtu 1280 && sleep 2'
     mistakes:
       - run: docker service update --detach --force web
         says: gets its whole answer
@@ -344,6 +362,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker service update --detach --secret-add password api
+    alternatives:
+      - run: docker service rollback --detach api
+        undo: docker service update --detach --secret-rm password api
     mistakes:
       - run: docker service update --detach --env-rm PASSWORD_FILE api
         says: gets its whole answer
@@ -371,6 +392,9 @@ steps:
     run: |-
       ssh ${worker} sudo iptables -D OUTPUT -p tcp --dport 2377 -j DROP
       ssh ${worker} sudo sed -i /2377/d /etc/iptables/rules.v4
+    alternatives:
+      - run: ssh ${worker} 'sudo mv /etc/iptables/rules.v4 . && sudo iptables -D OUTPUT -p tcp --dport 2377 -j DROP'
+        undo: ssh ${worker} 'sudo mv rules.v4 /etc/iptables && sudo systemctl restart firewall' && until docker node ls | grep Down; do sleep 1; done
     mistakes:
       - run: docker node update --availability active ${worker}
         says: five working nodes
@@ -400,6 +424,13 @@ steps:
     check: *healthy
     on: manager-1
     run: docker service rm $(docker service ls --quiet --filter name=review-)
+    alternatives:
+      - run: docker service rm $(seq -f review-%g 8)
+        undo: |-
+          docker service scale --detach web=0
+          sleep 5
+          for number in $(seq 8) $(seq 25 32); do docker service create --detach --no-resolve-image --name review-$number --replicas 0 --network back swarmlab/shop:2 || break; done
+          docker service scale --detach web=2
     mistakes:
       - run: docker service scale --detach web=0
         says: its number of tasks
@@ -425,6 +456,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker service update --detach --publish-rm 8080 --publish-add 8080:80 web
+    alternatives:
+      - run: docker service update --detach --env-add PORT=8080 web
+        undo: docker service update --detach --env-rm PORT web
     mistakes:
       - run: docker service update --detach --publish-add 80:80 web
         says: gets its whole answer
@@ -455,6 +489,15 @@ steps:
       ssh worker-2 docker swarm leave
       docker node rm --force worker-2
       ssh worker-2 docker swarm join --token $(docker swarm join-token --quiet worker) ${machine.manager-1.ip}:2377
+    alternatives:
+      - run: |-
+          ssh worker-2 docker swarm leave
+          docker node rm --force worker-2
+          ssh worker-2 docker swarm join --data-path-addr eth0 --token $(docker swarm join-token --quiet worker) ${machine.manager-1.ip}:2377
+        undo: |-
+          ssh worker-2 docker swarm leave
+          docker node rm --force worker-2
+          ssh worker-2 docker swarm join --data-path-addr docker0 --token $(docker swarm join-token --quiet worker) ${machine.manager-1.ip}:2377
     mistakes:
       - run: docker node update --availability drain worker-2
         says: five working nodes
@@ -480,6 +523,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker service update --detach --health-cmd 'wget -q -O /dev/null 127.0.0.1' db
+    alternatives:
+      - run: docker service update --detach --no-healthcheck db
+        undo: docker service rollback --detach db
     mistakes:
       - run: docker service update --detach --health-retries 5 db
         says: its number of tasks
@@ -503,6 +549,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker node update --availability active ${worker}
+    alternatives:
+      - run: for node in $(docker node ls --quiet); do docker node update --availability active $node; done
+        undo: docker node update --availability drain ${worker}
     mistakes:
       - run: docker service update --detach --force api
         says: five working nodes
@@ -526,6 +575,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker service update --detach --network-add back db
+    alternatives:
+      - run: docker service rollback --detach db
+        undo: docker service update --detach --network-rm back db
     mistakes:
       - run: docker service update --detach --publish-add 8081:80 db
         says: gets its whole answer
@@ -551,6 +603,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker service update --detach --reserve-memory 64M web
+    alternatives:
+      - run: docker service update --detach --reserve-memory 0 web
+        undo: docker service update --detach --reserve-memory 64T web
     mistakes:
       - run: docker service scale --detach web=1
         says: its number of tasks
@@ -577,6 +632,9 @@ steps:
     run: |-
       ssh ${worker} sudo sysctl net.ipv4.ip_forward=1
       ssh ${worker} sudo rm /etc/sysctl.d/90-hardening.conf
+    alternatives:
+      - run: ssh ${worker} 'sudo sed -i s/0/1/ /etc/sysctl.d/90-hardening.conf && sudo sysctl --load /etc/sysctl.d/90-hardening.conf'
+        undo: ssh ${worker} 'sudo sed -i s/1/0/ /etc/sysctl.d/90-hardening.conf && sudo sysctl --load /etc/sysctl.d/90-hardening.conf'
     mistakes:
       - run: ssh ${worker} sudo iptables -I INPUT -p tcp --dport 8080 -j ACCEPT
         says: gets its whole answer
@@ -606,6 +664,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker service update --detach --mount-rm /pictures api
+    alternatives:
+      - run: for node in worker-1 worker-2; do ssh $node sudo mkdir -p /srv/pictures; done
+        undo: for node in worker-1 worker-2; do ssh $node sudo rm -rf /srv/pictures; done; docker service update --detach --force api
     mistakes:
       - run: sudo mkdir -p /srv/pictures
         says: its number of tasks
@@ -629,6 +690,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker service update --detach --publish-rm mode=host,target=80 --publish-add 8080:80 web
+    alternatives:
+      - run: docker service rollback --detach web
+        undo: docker service update --detach --publish-rm 80 --publish-add mode=host,published=8080,target=80 web
     mistakes:
       - run: docker service scale --detach web=3
         says: its number of tasks
@@ -655,6 +719,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker node update --label-add storage=ssd worker-1
+    alternatives:
+      - run: docker service update --detach --constraint-rm node.labels.storage==ssd --constraint-add node.labels.disk==ssd db
+        undo: docker service rollback --detach db
     mistakes:
       - run: docker node update --label-add storage=ssd worker-2
         says: does not show its orders
@@ -681,6 +748,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker service update --detach --env-add BACKEND=http://api web
+    alternatives:
+      - run: docker service update --detach --env-add BACKEND=http://api:80 web
+        undo: docker service update --detach --env-add BACKEND=http://api:8080 web
     mistakes:
       - run: docker service update --detach --publish-add 8081:80 api
         says: gets its whole answer
@@ -710,6 +780,9 @@ steps:
     check: *healthy
     on: manager-1
     run: docker swarm unlock-key --quiet | ssh manager-3 docker swarm unlock
+    alternatives:
+      - run: ssh manager-3 docker swarm unlock <<<"$(ssh manager-2 docker swarm unlock-key --quiet)"
+        undo: ssh manager-3 sudo systemctl restart docker && until docker node ls | grep Unreachable; do sleep 1; done
     mistakes:
       - run: docker swarm unlock-key --quiet | docker swarm unlock
         says: five working nodes

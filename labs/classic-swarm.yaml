@@ -8,7 +8,9 @@ description:
   fr: Réunir plusieurs moteurs en un seul hôte Docker avec le Swarm classique et Consul.
 lesson:
   title: {en: "Classic Swarm (before 2016)", fr: "Le Swarm classique (avant 2016)"}
-  order: 160
+  part: tutorials
+  picture: diagrams/classic-swarm.svg
+  order: 440
   level: advanced
   duration: 25m
   goals:
@@ -166,6 +168,9 @@ steps:
       run: docker ps --format '{{.Names}}'
       expect: {stdout: {pattern: '^swarm-agent$'}}
       missing: {en: node1 has not registered with Consul yet., fr: node1 ne s'est pas encore inscrit dans Consul.}
+    alternatives:
+      - run: docker-machine create --swarm --swarm-discovery=consul://${machine.consul.ip}:8500 --engine-label disk=ssd -d virtualbox node1
+        undo: docker-machine rm -y node1
     mistakes:
       - {run: docker-machine create -d virtualbox --swarm node1, says: has not registered}
 
@@ -188,6 +193,9 @@ steps:
       run: docker ps --format '{{.Names}}'
       expect: {stdout: {pattern: '^swarm-agent$'}}
       missing: {en: node2 has not registered with Consul yet., fr: node2 ne s'est pas encore inscrit dans Consul.}
+    alternatives:
+      - run: docker-machine create --swarm --swarm-discovery=consul://${machine.consul.ip}:8500 --engine-label disk=ssd -d virtualbox node2
+        undo: docker-machine rm -y node2
     mistakes:
       - {run: docker-machine create -d virtualbox node1, says: has not registered}
 
@@ -285,6 +293,9 @@ steps:
       run: docker $(docker-machine config --swarm manager) ps -a
       expect: {stdout: {contains: hello-world}}
       missing: {en: No `hello-world` has run in the cluster yet., fr: Aucun `hello-world` n'a encore tourné dans le cluster.}
+    alternatives:
+      - run: docker run --name hello hello-world
+        undo: docker rm hello
     mistakes:
       - {on: consul, run: docker run hello-world, says: has run in the cluster}
 
@@ -394,6 +405,10 @@ steps:
       run: sudo iptables -S INPUT
       expect: {stdout: {lacks: '--dport 2376'}}
       missing: {en: A firewall still blocks port 2376., fr: Un pare-feu bloque toujours le port 2376.}
+    alternatives:
+      - on: node2
+        run: sudo iptables -F INPUT
+        undo: sudo iptables -I INPUT -p tcp --dport 2376 -j DROP
     mistakes:
       - {on: node1, run: sudo iptables -D INPUT -p tcp --dport 2376 -j DROP, says: still blocks}
 

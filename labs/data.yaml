@@ -7,9 +7,12 @@ description:
   fr: Des volumes qui restent sur place, des configs, un nouveau mot de passe, et des modèles.
 lesson:
   title: {en: "Data, configs and secrets", fr: "Données, configs et secrets"}
-  order: 80
+  part: applications
+  picture: diagrams/data.svg
+  order: 60
   level: intermediate
   duration: 30m
+  restartable: true
   goals:
     en: |
       * Find out where the data of a service is.
@@ -68,6 +71,9 @@ steps:
         expect: {stdout: {contains: "orders:/data "}}
         missing: {en: "`shop` has no volume `orders` at `/data`.", fr: "`shop` n'a pas de volume `orders` sur `/data`."}
       - &runs {service: shop}
+    alternatives:
+      - run: docker service update --detach --mount-add type=volume,src=orders,dst=/data shop
+        undo: docker service update --detach --mount-rm /data shop
     mistakes:
       - {run: docker volume create orders, says: has no volume `orders`}
 
@@ -137,7 +143,10 @@ steps:
       fr: ["Rien n'est perdu : `docker volume ls` sur `worker-1`.", "Échangez la contrainte du service, ou annulez la dernière mise à jour."]
     on: manager-1
     run: docker service update --detach --constraint-rm node.hostname==manager-1 --constraint-add node.hostname==worker-1 shop
-    check: [*runs, *has-orders]
+    check: [*runs, *has-orders, {service: shop, nodes: worker-1}]
+    alternatives:
+      - run: docker service rollback --detach shop
+        undo: docker service rollback --detach shop
     mistakes:
       - run: docker service update --detach --constraint-add node.hostname==worker-1 shop
         says: no suitable node
@@ -168,10 +177,13 @@ steps:
     check:
       - {on: manager-1, run: docker config inspect message, missing: {en: There is no config `message` yet., fr: Il n'y a pas encore de config `message`.}}
       - *runs
-      - expect: {http: {url: "http://${machine.manager-1.ip}:8080/", contains: "message: ", timeout: 5s}}
+      - expect: {http: {url: "http://${machine.manager-1.ip}:8080/", contains: "message: Open on Sundays", timeout: 5s}}
         missing:
           en: The config exists, but `shop` does not have it at `/etc/shop/message`.
           fr: La config existe, mais `shop` ne l'a pas sous `/etc/shop/message`.
+    alternatives:
+      - run: docker config create message - <message.txt && docker service update --detach --config-add src=message,target=/etc/shop/message,mode=0444 shop
+        undo: docker service update --detach --config-rm message shop && docker config rm message
     mistakes:
       - {run: docker config create message message.txt, says: does not have it at, undo: docker config rm message}
 
@@ -212,10 +224,17 @@ steps:
           en: "`shop` does not get `password-2` as the file `password`. Its secrets and their files: `${output}`"
           fr: "`shop` ne reçoit pas `password-2` sous le nom de fichier `password`. Ses secrets et leurs fichiers : `${output}`"
       - *runs
+      - expect: {http: {url: "http://${machine.manager-1.ip}:8080/", contains: "password: 24 characters", timeout: 5s}}
+        missing: {en: The shop's password is not the one from `new-password.txt`., fr: Le mot de passe de la boutique n'est pas celui de `new-password.txt`.}
       - on: manager-1
         run: docker secret ls
         expect: {stdout: {lacks: password-1}}
         missing: {en: The swarm still keeps `password-1`., fr: Le swarm garde toujours `password-1`.}
+    alternatives:
+      - run: |-
+          docker secret create password-2 - <new-password.txt
+          docker service update --secret-rm password-1 --secret-add src=password-2,target=/run/secrets/password shop
+          docker secret rm password-1
     mistakes:
       - {run: docker secret create password-2 new-password.txt, says: "`password-1:password", undo: docker secret rm password-2}
 
@@ -240,6 +259,9 @@ steps:
           en: "`MESSAGE` contains no template for the node's name. The variables are `${output}`."
           fr: "`MESSAGE` ne contient pas de modèle pour le nom du nœud. Les variables sont `${output}`."
       - *runs
+    alternatives:
+      - run: docker service update --detach --env-add 'MESSAGE=task {{.Task.Slot}} on {{ .Node.Hostname }}' shop
+        undo: docker service update --detach --env-rm MESSAGE shop
     mistakes:
       - {run: docker service update --detach --env-add "MESSAGE=$(hostname)" shop, says: MESSAGE=manager-1}
 

@@ -7,9 +7,12 @@ description:
   fr: Une commande confirmée se perd malgré un volume, et le réglage qui la conserve.
 lesson:
   title: {en: Did it keep what it confirmed?, fr: A-t-il gardé ce qu'il a confirmé ?}
-  order: 85
+  part: applications
+  picture: diagrams/durability.svg
+  order: 130
   level: intermediate
   duration: 15m
+  restartable: true
   goals:
     en: |
       * See a database lose an order that it has confirmed.
@@ -62,6 +65,7 @@ steps:
       run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli llen orders
       expect: {stdout: {pattern: '^[1-9]'}}
       missing: {en: The list `orders` is empty., fr: La liste `orders` est vide.}
+    restartable: false
     mistakes:
       - {run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli rpush order "3 books", says: is empty}
 
@@ -87,6 +91,9 @@ steps:
           en: The last task of `orders` was not killed. `docker stop` and an update give it time to save its data.
           fr: La dernière tâche de `orders` n'a pas été tuée. `docker stop` et une mise à jour lui laissent le temps de sauvegarder.
       - &runs {service: orders}
+    restartable: false
+    alternatives:
+      - run: docker rm --force $(docker ps --quiet --filter name=orders)
     mistakes:
       - run: docker service update --quiet --force orders
         says: was not killed
@@ -162,6 +169,8 @@ steps:
         missing:
           en: The server that runs does not have `appendonly yes` and `appendfsync always`.
           fr: Le serveur en marche n'a pas `appendonly yes` et `appendfsync always`.
+    alternatives:
+      - run: docker service update --detach --entrypoint valkey-server --args '--appendfsync always --appendonly yes' orders
     mistakes:
       - run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli config set appendfsync always
         says: its next task would start without them
@@ -194,6 +203,9 @@ steps:
         missing:
           en: The running task has taken the order itself. Kill it, so that its successor has to find the order.
           fr: La tâche en marche a pris la commande elle-même. Tuez-la, pour que la suivante doive retrouver la commande.
+    restartable: false
+    alternatives:
+      - run: docker exec $(docker ps -q -f name=orders) valkey-cli lpush orders lamp && sudo pkill -KILL -x valkey-server
     mistakes:
       - run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli rpush orders "1 lamp"
         says: was not killed

@@ -8,7 +8,9 @@ description:
   fr: Isoler, figer et tuer les machines d'un swarm, et voir ce qui fonctionne encore.
 lesson:
   title: {en: "When things fail", fr: "Quand tout tombe en panne"}
-  order: 120
+  part: operations
+  picture: diagrams/faults.svg
+  order: 230
   level: advanced
   duration: 25m
   goals:
@@ -232,46 +234,47 @@ steps:
     expect: {table: {has: [{cells: {STATUS: Ready}, count: 4}]}}
 
   # ---- Programs
-  - name: kill swarmd on the worker
+  - name: kill the engine of the worker
     text:
       en: |
         # A program crashes
-        In these machines, the program `swarmd` connects `worker-1` to the swarm. With Docker alone, `dockerd` does that. Kill it:
+        The engine, `dockerd`, connects `worker-1` to the swarm. Kill it:
 
         ```bash on=host
-        lab fault kill worker-1 --process swarmd
+        lab fault kill worker-1 --process docker
         ```
 
-        systemd starts it again after a second. The containers do not notice. A crash of `dockerd` costs more: the engine stops
-        the containers when it starts again, and the swarm replaces their tasks.
+        systemd starts it again, too quickly for the node to count as `Down`. But the engine stops its old containers when it starts, and
+        the swarm replaces their tasks: see `docker service ps web`.
       fr: |
         # Un programme s'arrête
-        Dans ces machines, le programme `swarmd` relie `worker-1` au swarm. Avec Docker seul, c'est `dockerd` qui s'en charge. Tuez-le :
+        Le moteur, `dockerd`, relie `worker-1` au swarm. Tuez-le :
 
         ```bash on=host
-        lab fault kill worker-1 --process swarmd
+        lab fault kill worker-1 --process docker
         ```
 
-        systemd le relance après une seconde. Les conteneurs ne remarquent rien. Un arrêt brutal de `dockerd` coûte plus cher :
-        le moteur arrête les conteneurs en redémarrant, et le swarm remplace leurs tâches.
-    fault: {kill: worker-1, process: swarmd}
-    until: 1m
+        systemd le relance, trop vite pour que le nœud passe pour `Down`. Mais le moteur arrête ses anciens conteneurs en démarrant, et le
+        swarm remplace leurs tâches : voyez `docker service ps web`.
+    fault: {kill: worker-1, process: docker}
+    until: 3m
     check:
-      on: worker-1
-      run: systemctl show --property NRestarts --value swarmd
-      expect: {stdout: {pattern: '^[1-9]'}}
-      missing: {en: swarmd has not crashed yet., fr: swarmd ne s'est pas encore arrêté.}
+      - on: worker-1
+        run: systemctl show --property NRestarts --value docker
+        expect: {stdout: {pattern: '^[1-9]'}}
+        missing: {en: The engine has not crashed yet., fr: Le moteur ne s'est pas encore arrêté.}
+      - {service: web, replicas: 4}
     mistakes:
-      - {on: worker-1, run: pkill swarmd, says: has not crashed}
+      - {on: worker-1, run: pkill dockerd, says: has not crashed}
 
-  - name: let swarmd hang on the worker
+  - name: let the engine of the worker hang
     text:
       en: |
         # A program hangs
         That is worse than a crash, because nothing starts it again:
 
         ```bash on=host
-        lab fault pause worker-1 --process swarmd
+        lab fault pause worker-1 --process docker
         ```
 
         The swarm reports the node as `Down`. Its containers continue, and still answer requests.
@@ -280,11 +283,11 @@ steps:
         C'est pire qu'un arrêt, car rien ne le relance :
 
         ```bash on=host
-        lab fault pause worker-1 --process swarmd
+        lab fault pause worker-1 --process docker
         ```
 
         Le swarm signale le nœud comme `Down`. Ses conteneurs continuent, et répondent encore aux requêtes.
-    fault: {pause: worker-1, process: swarmd}
+    fault: {pause: worker-1, process: docker}
     until: 2m
     check: *worker-down
     mistakes:
@@ -296,7 +299,7 @@ steps:
     run: until curl --silent --fail --max-time 1 http://${machine.worker-1.ip}:8080/; do :; done
     timeout: 1m
 
-  - name: let swarmd continue
+  - name: let the engine continue
     fault: {heal: worker-1}
 
   - name: the worker is ready again

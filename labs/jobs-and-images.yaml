@@ -7,9 +7,12 @@ description:
   fr: Lancer un travail qui se termine, et apporter votre propre image sur tous les nœuds.
 lesson:
   title: {en: Jobs and your own images, fr: Les jobs et vos propres images}
+  part: applications
+  picture: diagrams/jobs-and-images.svg
   order: 100
   level: intermediate
   duration: 25m
+  restartable: true
   goals:
     en: |
       * Run a command a number of times, or once on each node.
@@ -197,6 +200,7 @@ steps:
     alternatives:
       - run: docker tag myshop:1 localhost:5000/myshop:1 && docker push localhost:5000/myshop:1 && docker image rm localhost:5000/myshop:1
         undo: docker service update --force --update-monitor 1s registry
+    restartable: false
     mistakes:
       - {run: "docker tag myshop:1 127.0.0.1:5000/myshop", says: the tag is not `1`}
       - {run: "docker tag myshop:1 127.0.0.1:5000/myshop:1", says: the registry does not have the image}
@@ -215,6 +219,7 @@ steps:
     check: {service: myshop, mode: global, image: "127.0.0.1:5000/myshop:1", ports: "8080:80", replicas: 2}
     alternatives:
       - {run: "docker service create --name myshop --mode global --publish 8080:80 localhost:5000/myshop:1", undo: docker service rm myshop}
+    restartable: false
     mistakes:
       - {run: "docker service create --detach --no-resolve-image --name myshop --mode global myshop:1", says: "has the image `myshop:1`", undo: docker service rm myshop}
     afterwards:

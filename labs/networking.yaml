@@ -7,9 +7,12 @@ description:
   fr: Suivre une requête à travers les ports, les réseaux overlay et un pare-feu.
 lesson:
   title: {en: Networking, fr: Le réseau}
-  order: 90
+  part: applications
+  picture: diagrams/networking.svg
+  order: 70
   level: intermediate
   duration: 30m
+  restartable: true
   goals:
     en: |
       * Publish a port on all nodes, or on one.
@@ -251,6 +254,7 @@ steps:
         undo: |-
           sudo iptables -A INPUT -i eth0 -p udp --dport 1024:9999 -j DROP
           sudo iptables -D INPUT -i eth0 -p udp -m multiport --dports 1024:4788,4790:9999 -j DROP
+    restartable: false
     mistakes:
       - {run: sudo iptables -I INPUT -j ACCEPT, says: does not need, undo: sudo iptables -D INPUT -j ACCEPT}
       - {run: sudo iptables -I INPUT -p tcp --dport 4789 -j ACCEPT, says: are not TCP}

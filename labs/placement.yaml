@@ -7,9 +7,12 @@ description:
   fr: Décider où tournent les tâches, et vider un nœud pour le réparer.
 lesson:
   title: {en: Placement, fr: Le placement}
-  order: 70
+  part: applications
+  picture: diagrams/placement.svg
+  order: 50
   level: intermediate
   duration: 25m
+  restartable: true
   goals:
     en: |
       * Bind a service to nodes, and spread another one over zones.
@@ -61,6 +64,9 @@ steps:
     on: manager-1
     run: docker node update --label-add disk=ssd worker-1
     check: {node: worker-1, labels: {disk: ssd}}
+    alternatives:
+      - run: docker node update --label-add disk=ssd --label-add rack=7 $(docker node ls -q -f name=worker-1)
+        undo: docker node update --label-rm disk --label-rm rack worker-1
     mistakes:
       - {run: "docker node update --label-add disk:ssd worker-1", says: "It has `disk:ssd`", undo: "docker node update --label-rm disk:ssd worker-1"}
 
@@ -78,12 +84,14 @@ steps:
     on: manager-1
     run: docker service create --name db --constraint node.labels.disk==ssd swarmlab/shop:1
     check:
-      - &db {service: db}
+      - &db {service: db, image: "swarmlab/shop:1"}
       - &on-ssd
         on: manager-1
         run: docker service inspect --format '{{json .Spec.TaskTemplate.Placement}}' db
         expect: {stdout: {pattern: 'node\.labels\.disk *== *ssd'}}
         missing: {en: "`db` has no constraint on the label `disk`.", fr: "`db` n'a pas de contrainte sur l'étiquette `disk`."}
+    alternatives:
+      - run: docker service create --detach --name db --mode global --constraint 'node.labels.disk == ssd' swarmlab/shop:1
     mistakes:
       - {run: docker service create --detach --name db --constraint engine.labels.disk==ssd swarmlab/shop:1, says: no suitable node, undo: docker service rm db}
 
@@ -103,11 +111,13 @@ steps:
     on: manager-1
     run: docker service create --name web --replicas 4 --placement-pref spread=node.labels.zone swarmlab/shop:1
     check:
-      - {service: web, replicas: 4}
+      - {service: web, image: "swarmlab/shop:1", replicas: 4}
       - on: manager-1
         run: docker service inspect --format '{{json .Spec.TaskTemplate.Placement}}' web
         expect: {stdout: {contains: '"SpreadDescriptor":"node.labels.zone"'}}
         missing: {en: "`web` is not spread over `node.labels.zone`.", fr: "`web` n'est pas réparti selon `node.labels.zone`."}
+    alternatives:
+      - run: docker service create --detach --name web --replicas 0 swarmlab/shop:1 && docker service update --detach --placement-pref-add spread=node.labels.zone --replicas 4 web
     mistakes:
       - {run: docker service create --detach --name web --replicas 4 --placement-pref spread=zone swarmlab/shop:1, says: is not spread over, undo: docker service rm web}
     afterwards:
@@ -141,6 +151,9 @@ steps:
           '{{with .Spec.TaskTemplate.Resources}}{{with .Reservations}}reserve {{.MemoryBytes}}{{end}} {{with .Limits}}limit {{.MemoryBytes}}{{end}}{{end}}'
         expect: {stdout: reserve 33554432 limit 67108864}
         missing: {en: "`db` does not have a reservation of 32 MB and a limit of 64 MB.", fr: "`db` n'a pas une réservation de 32 Mo et une limite de 64 Mo."}
+    alternatives:
+      - run: docker service update --detach --reserve-memory 32768k --limit-memory 64MB db
+        undo: docker service update --detach --reserve-memory 0 --limit-memory 0 db
     mistakes:
       - {run: docker service update --detach --reserve-memory 32T db, says: insufficient resources}
 
@@ -173,6 +186,9 @@ steps:
     on: manager-1
     run: docker node update --availability drain worker-1
     check: [&drained {node: worker-1, availability: drain}, {service: web, replicas: 4}]
+    alternatives:
+      - run: docker node update --availability=drain $(docker node ls -q -f node.label=disk=ssd)
+        undo: docker node update --availability active worker-1
     mistakes:
       - {run: docker node update --availability pause worker-1, says: "is `pause`, not `drain`"}
 
@@ -194,6 +210,9 @@ steps:
     hint: {en: The swarm does not know about the new disk., fr: Le swarm ignore l'existence du nouveau disque.}
     on: manager-1
     run: docker node update --label-add disk=ssd worker-2
-    check: [*drained, *on-ssd, *db]
+    check: [*drained, *on-ssd, {service: db, nodes: worker-2}]
+    alternatives:
+      - run: docker node update --label-add disk=SSD worker-2
+        undo: docker node update --label-rm disk worker-2
     mistakes:
       - {run: docker node update --availability active worker-1, says: "is `active`, not `drain`", undo: docker node update --availability drain worker-1}

@@ -7,7 +7,9 @@ description:
   fr: Sauvegarder l'état du swarm, remplacer un manager, et survivre à la perte de la majorité.
 lesson:
   title: {en: Recovery, fr: La reprise après sinistre}
-  order: 130
+  part: operations
+  picture: diagrams/recovery.svg
+  order: 240
   level: advanced
   duration: 30m
   goals:
@@ -84,6 +86,8 @@ steps:
         missing:
           en: The unit `docker` has run all the time, so the files may have changed while they were packed.
           fr: L'unité `docker` n'a jamais été arrêtée, les fichiers ont donc pu changer pendant l'archivage.
+    alternatives:
+      - run: sudo systemctl stop docker && sudo tar -C /var/lib/docker -czf swarm.tgz swarm && sudo systemctl start docker
     mistakes:
       - {run: "sudo tar czf swarm.tgz /var/lib/docker/swarm", says: has run all the time, undo: sudo rm swarm.tgz}
       - {run: "sudo tar czf swarm.tgz /etc/ssh", says: with the files of the swarm, undo: sudo rm swarm.tgz}
@@ -115,6 +119,8 @@ steps:
     run: docker node demote manager-3 && sleep 2 && docker node rm manager-3
     until: 1m
     check: {node: manager-3, exists: false}
+    alternatives:
+      - run: docker node update --role worker manager-3 && for _ in $(seq 30); do docker node rm --force manager-3 && break; sleep 1; done
     mistakes:
       - {run: docker node rm manager-3, says: still lists `manager-3`}
 
@@ -130,6 +136,9 @@ steps:
     on: spare
     run: docker swarm join --token $(ssh manager-1 docker swarm join-token --quiet manager) ${machine.manager-1.ip}:2377
     check: {node: spare, role: manager}
+    alternatives:
+      - run: $(ssh manager-1 docker swarm join-token worker | grep SWMTKN) && ssh manager-1 docker node promote spare
+        undo: ssh manager-1 docker node demote spare && sleep 5 && docker swarm leave && ssh manager-1 docker node rm --force spare
     mistakes:
       - {run: docker swarm init, says: has a swarm of its own, undo: docker swarm leave --force}
 
@@ -179,6 +188,8 @@ steps:
         missing:
           en: "`shop` does not run. If it is gone, the swarm has lost its state: go back to the start of the exercise."
           fr: "`shop` ne tourne pas. S'il a disparu, le swarm a perdu son état : revenez au début de l'exercice."
+    alternatives:
+      - run: docker swarm init --force-new-cluster
     mistakes:
       - {run: docker swarm init, says: "manager"}
 
@@ -194,6 +205,8 @@ steps:
     on: manager-1
     run: docker node rm --force manager-2 spare
     check: [{node: manager-2, exists: false}, {node: spare, exists: false}]
+    alternatives:
+      - run: for node in spare manager-2; do docker node demote $node; docker node rm --force $node; done
     mistakes:
       - {run: docker rm manager-2 spare, says: still lists `manager-2`}
 
@@ -240,6 +253,13 @@ steps:
         missing:
           en: This `shop` is a new service, not the one from the backup.
           fr: Ce `shop` est un nouveau service, pas celui de la sauvegarde.
+    alternatives:
+      - run: |-
+          sudo systemctl stop docker
+          sudo mv /var/lib/docker/swarm /var/lib/docker/swarm.old
+          sudo tar -C / -xzf last-night.tgz
+          sudo systemctl start docker
+        undo: docker service rm shop
     mistakes:
       - {run: sudo tar xzf last-night.tgz, says: There is no service `shop`}
       - {run: docker service create --detach --name shop swarmlab/shop:1, says: is a new service}

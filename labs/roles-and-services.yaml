@@ -8,9 +8,12 @@ description:
   fr: Rôles, services et tâches, un réseau overlay et un worker qui tombe en panne.
 lesson:
   title: {en: "Roles and services", fr: "Rôles et services"}
-  order: 30
+  part: tutorials
+  picture: diagrams/roles-and-services.svg
+  order: 420
   level: beginner
   duration: 25m
+  restartable: true
   goals:
     en: |
       * Change the roles of nodes.
@@ -118,6 +121,9 @@ steps:
     expect:
       stdout: This node joined a swarm as a worker.
     check: {node: worker2, role: worker}
+    alternatives:
+      - run: $(ssh manager docker swarm join-token worker | grep SWMTKN)
+        undo: docker swarm leave && ssh manager docker node rm --force worker2
     mistakes:
       - {run: docker swarm init, says: has a swarm of its own, undo: docker swarm leave --force}
 
@@ -156,6 +162,9 @@ steps:
     expect:
       stdout: Node worker1 promoted to a manager in the swarm.
     check: {node: worker1, role: manager}
+    alternatives:
+      - run: docker node update --role manager worker1
+        undo: docker node demote worker1
     mistakes:
       - {on: worker1, run: docker node promote worker1, says: "is a worker, not a manager"}
 
@@ -184,6 +193,9 @@ steps:
     expect:
       stdout: Manager worker1 demoted in the swarm.
     check: {node: worker1, role: worker}
+    alternatives:
+      - run: docker node update --role worker worker1
+        undo: docker node promote worker1
     mistakes:
       - {run: docker node demote worker2, says: "is a manager, not a worker"}
 
@@ -301,7 +313,7 @@ steps:
     timeout: 10m
     expect:
       stdout: {pattern: '^[a-z0-9]{25}$'}
-    check: {service: web, replicas: 4, ports: "8080", networks: backend}
+    check: {service: web, image: "xataz/nginx:mainline", replicas: 4, ports: "8080", networks: backend}
     mistakes:
       - {run: "docker service create --detach --name web --publish 8080 xataz/nginx:mainline", says: not in the network `backend`, undo: docker service rm web}
 
@@ -331,7 +343,10 @@ steps:
     timeout: 10m
     expect:
       stdout: {pattern: '^[a-z0-9]{25}$'}
-    check: {service: agent, mode: global, networks: backend}
+    check: {service: agent, mode: global, networks: backend, image: busybox, command: sleep 1000000}
+    alternatives:
+      - run: docker service create --detach --name agent --mode global --network backend --init busybox:latest sh -c 'sleep 1000000'
+        undo: docker service rm agent
     mistakes:
       - {run: docker service create --detach --name agent --replicas 0 busybox sleep 1000000, says: "is `replicated`, not `global`", undo: docker service rm agent}
 
@@ -547,6 +562,10 @@ steps:
       fr: ["Sur votre propre ordinateur, comme avant.", "`docker-machine --help` montre ce que l'on peut faire des machines."]
     fault: {start: worker2}
     check: {node: worker2}
+    alternatives:
+      - on: host
+        run: docker-machine restart worker2
+        undo: docker-machine kill worker2
     mistakes:
       - {on: manager, run: docker node update --availability active worker2, says: "`worker2` is off"}
 

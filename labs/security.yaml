@@ -7,9 +7,12 @@ description:
   fr: Renouveler jetons et certificats, verrouiller les managers, et chiffrer un réseau.
 lesson:
   title: {en: Security, fr: La sécurité}
-  order: 110
+  part: operations
+  picture: diagrams/security.svg
+  order: 210
   level: advanced
   duration: 20m
+  restartable: true
   goals:
     en: |
       * React to a leaked token and to a leaked key.
@@ -82,6 +85,8 @@ steps:
       run: docker swarm join-token --quiet worker
       expect: {stdout: {lacks: "${leaked}"}}
       missing: {en: Workers can still join with this token., fr: Des workers peuvent encore entrer avec ce jeton.}
+    alternatives:
+      - run: docker swarm join-token --rotate manager && docker swarm join-token --quiet --rotate worker
     mistakes:
       - {run: docker swarm join-token --rotate manager, says: Workers can still join}
     afterwards:
@@ -112,8 +117,13 @@ steps:
         expect: {stdout: {lacks: "${authority}"}}
         missing: {en: The swarm still has its old authority., fr: Le swarm a toujours son ancienne autorité.}
       - {node: worker-1}
+    alternatives:
+      - run: docker swarm ca --rotate --detach --cert-expiry 720h
     mistakes:
       - {run: docker swarm update --cert-expiry 720h, says: still has its old authority}
+    afterwards:
+      en: That backup also had all secrets of the swarm. Replace those, too, because a new authority does not change them.
+      fr: Cette sauvegarde contenait aussi tous les secrets du swarm. Remplacez-les également, car une nouvelle autorité ne les change pas.
 
   - name: lock the swarm
     text:
@@ -133,6 +143,10 @@ steps:
       run: docker swarm unlock-key --quiet
       capture: {unlockKey: '(SWMKEY-1-\S+)'}
       missing: {en: The swarm has no unlock key., fr: Le swarm n'a pas de clé de déverrouillage.}
+    restartable: false
+    alternatives:
+      - run: docker swarm update --autolock=true && docker swarm unlock-key --rotate
+        undo: docker swarm update --autolock=false
     mistakes:
       - {on: worker-1, run: docker swarm update --autolock, says: has no unlock key}
 
@@ -164,6 +178,10 @@ steps:
     run: echo ${unlockKey} | docker swarm unlock
     until: 1m
     check: {node: manager-1, role: manager}
+    restartable: false
+    alternatives:
+      - run: for _ in $(seq 30); do docker swarm unlock <<<${unlockKey} && break; sleep 1; done
+        undo: sudo systemctl restart docker
     mistakes:
       - {run: "echo ${leaked} | docker swarm unlock", says: is locked}
     afterwards:
@@ -209,5 +227,8 @@ steps:
         missing:
           en: "`payments` is not encrypted. A network cannot be changed: remove it, and create it again."
           fr: "`payments` n'est pas chiffré. Un réseau ne se modifie pas : supprimez-le, et recréez-le."
+    restartable: false
+    alternatives:
+      - run: docker network create -d overlay -o encrypted=true --attachable payments
     mistakes:
       - {run: docker network create --driver overlay payments, says: is not encrypted, undo: docker network rm payments}

@@ -7,9 +7,12 @@ description:
   fr: Décrire une application dans un fichier, le modifier, et la redéployer.
 lesson:
   title: {en: Stack files, fr: Les fichiers de stack}
-  order: 40
+  part: basics
+  picture: diagrams/stacks.svg
+  order: 30
   level: beginner
   duration: 20m
+  restartable: true
   goals:
     en: |
       * Deploy a stack, and change it through its file.
@@ -69,6 +72,8 @@ steps:
     on: manager-1
     run: docker stack deploy -c shop.yml shop
     check: {service: shop_web, ports: "8080:80"}
+    alternatives:
+      - run: docker stack deploy --compose-file - shop <shop.yml
     mistakes:
       - {run: docker stack deploy -c shop.yml shpo, says: "but one called `shpo_web`", undo: docker stack rm shpo}
     afterwards:
@@ -102,6 +107,9 @@ steps:
           en: "`shop.yml` does not ask for three replicas. The next deployment would undo any change that is not in the file."
           fr: "`shop.yml` ne demande pas trois répliques. Le prochain déploiement annulerait tout changement absent du fichier."
       - {service: shop_web, replicas: 3}
+    alternatives:
+      - run: docker service scale --detach shop_web=3 && sed -i '/replicas/s/1/3/' shop.yml
+        undo: docker service scale --detach shop_web=1 && sed -i '/replicas/s/3/1/' shop.yml
     mistakes:
       - {run: docker service scale --detach shop_web=3, says: does not ask for three replicas}
       - {run: sed -i 's/^      replicas/\treplicas/' shop.yml, says: Docker cannot read, undo: sed -i 's/^\t/      /' shop.yml}
@@ -151,12 +159,16 @@ steps:
         run: docker service inspect --format '{{json .Endpoint.Ports}}' shop_api
         expect: {stdout: {lacks: TargetPort}}
         missing: {en: "`api` publishes a port. `web` reaches it without one.", fr: "`api` publie un port. `web` l'atteint sans cela."}
-      - {service: shop_web, image: "swarmlab/shop:1", replicas: 3}
+      - {service: shop_web, image: "swarmlab/shop:1", replicas: 3, ports: "8080:80"}
       - {service: shop_api}
       - expect: {http: {url: "http://${machine.manager-1.ip}:8080/", contains: "backend: Shop 2", timeout: 5s}}
         missing:
           en: "`web` shows no answer of `api`. Is `BACKEND` exactly `http://api`?"
           fr: "`web` n'affiche aucune réponse de `api`. `BACKEND` vaut-il exactement `http://api` ?"
+    alternatives:
+      - run: |-
+          printf '    environment: [BACKEND=http://api]\n  api: {image: "swarmlab/shop:2", deploy: {mode: global}}\n' >>shop.yml
+          docker stack deploy -c shop.yml shop
     mistakes:
       - run: |-
           printf '  api:\n    image: swarmlab/shop:2\n' >>shop.yml
@@ -206,7 +218,9 @@ steps:
     hint: {en: "`docker stack deploy --help` has an option for that.", fr: "`docker stack deploy --help` propose une option pour cela."}
     on: manager-1
     run: docker stack deploy --prune -c shop.yml shop
-    check: [{service: shop_banner, exists: false}, {service: shop_web}]
+    check: [{service: shop_banner, exists: false}, {service: shop_web}, {service: shop_api}]
+    alternatives:
+      - run: docker service rm shop_banner
     mistakes:
       - {run: docker stack deploy -c shop.yml shop, says: "`shop_banner` is still there"}
 
@@ -222,5 +236,7 @@ steps:
     on: manager-1
     run: docker stack rm shop
     check: [{service: shop_web, exists: false}, {service: shop_api, exists: false}]
+    alternatives:
+      - run: docker service rm $(docker stack services --quiet shop)
     mistakes:
       - {run: docker service rm shop_web, says: "`shop_api` is still there"}

@@ -8,9 +8,12 @@ description:
   fr: docker info avant et après docker swarm init, une stack et un secret.
 lesson:
   title: {en: "Inside swarm mode", fr: "Au cœur du mode swarm"}
-  order: 20
+  part: tutorials
+  picture: diagrams/swarm-mode.svg
+  order: 410
   level: beginner
   duration: 20m
+  restartable: true
   goals:
     en: |
       * See what `docker swarm init` changes in an engine.
@@ -102,6 +105,9 @@ steps:
       capture:
         node: '^([a-z0-9]{25})$'
       missing: {en: This machine is not part of a swarm yet., fr: Cette machine ne fait encore partie d'aucun swarm.}
+    alternatives:
+      - run: docker swarm init --advertise-addr eth0
+        undo: docker swarm leave --force
     mistakes:
       - {run: docker swarm join, says: not part of a swarm}
 
@@ -414,6 +420,9 @@ steps:
       stdout:
         contains: [Removing service demo_web, Removing service demo_reader]
     check: [{service: demo_web, exists: false}, {service: demo_reader, exists: false}]
+    alternatives:
+      - run: docker service rm demo_web demo_reader
+        undo: docker stack deploy -c stack.yml demo
     mistakes:
       - {run: docker service rm demo, says: "`demo_web` is still there"}
 
@@ -445,6 +454,9 @@ steps:
       run: docker secret ls
       expect: {table: {has: [{where: {NAME: password}, count: 0}]}}
       missing: {en: The swarm still keeps the secret., fr: Le swarm garde toujours le secret.}
+    alternatives:
+      - run: docker secret rm $(docker secret ls --quiet)
+        undo: docker secret create password password.txt
     mistakes:
       - {run: rm password.txt, says: still keeps the secret}
 
@@ -488,6 +500,9 @@ steps:
       run: docker info --format '{{.Swarm.LocalNodeState}}'
       expect: {stdout: inactive}
       missing: {en: This machine is still part of the swarm., fr: Cette machine fait toujours partie du swarm.}
+    alternatives:
+      - run: docker swarm leave -f
+        undo: docker swarm init
     mistakes:
       - {run: docker swarm leave, says: still part of the swarm}
 

@@ -7,9 +7,12 @@ description:
   fr: Quatre services ne démarrent pas. Trouvez pourquoi, et réparez-les.
 lesson:
   title: {en: "Why does my service not start?", fr: "Pourquoi mon service ne démarre-t-il pas ?"}
-  order: 60
+  part: applications
+  picture: diagrams/troubleshooting.svg
+  order: 80
   level: intermediate
   duration: 25m
+  restartable: true
   goals:
     en: |
       * Read the state of a task, and know where to look next.

@@ -8,9 +8,12 @@ description:
   fr: Former un swarm de trois machines et y lancer un service web en cinq exemplaires.
 lesson:
   title: {en: "Your first swarm", fr: "Votre premier swarm"}
-  order: 10
+  part: tutorials
+  picture: diagrams/tutorial-3-nodes.svg
+  order: 400
   level: beginner
   duration: 25m
+  restartable: true
   goals:
     en: |
       * Join three machines to a swarm.
@@ -130,6 +133,9 @@ steps:
     expect:
       stdout: This node joined a swarm as a worker.
     check: {node: node2, role: worker}
+    alternatives:
+      - run: $(ssh master docker swarm join-token worker | grep SWMTKN)
+        undo: docker swarm leave && ssh master docker node rm --force node2
     mistakes:
       - {on: node1, run: "docker swarm join --token ${workerToken} ${machine.master.ip}:2377", says: "`node2` is not part of the swarm"}
 
@@ -180,6 +186,9 @@ steps:
     expect:
       stdout: Node node2 promoted to a manager in the swarm.
     check: {node: node2, role: manager}
+    alternatives:
+      - run: docker node update --role manager node2
+        undo: docker node demote node2
     mistakes:
       - {on: node2, run: docker node promote node2, says: "is a worker, not a manager"}
 
@@ -300,6 +309,9 @@ steps:
       stdout:
         contains: web scaled to 5
     check: {service: web, replicas: 5}
+    alternatives:
+      - run: docker service update --detach --replicas 5 web
+        undo: docker service scale --detach web=1
     mistakes:
       - {run: docker service scale web 5, says: "is 1, not 5"}
 
@@ -353,6 +365,9 @@ steps:
     expect:
       stdout: web
     check: {service: web, exists: false}
+    alternatives:
+      - run: docker service rm $(docker service ls --quiet)
+        undo: docker service create --detach --name web -p 80:8080 xataz/nginx:mainline
     mistakes:
       - {run: docker rm web, says: is still there}
 
@@ -385,6 +400,9 @@ steps:
       stdout:
         pattern: '^[a-z0-9]{25}$'
     check: {service: web, replicas: 5, image: "xataz/nginx:mainline", ports: "80:8080"}
+    alternatives:
+      - run: docker service create --detach --name web --publish published=80,target=8080 xataz/nginx:mainline && docker service scale --detach web=5
+        undo: docker service rm web
     mistakes:
       - {run: "docker service create --detach --name web -p 8080:80 xataz/nginx:mainline", says: "It publishes `8080:80`", undo: docker service rm web}
 
@@ -489,6 +507,10 @@ steps:
     on: master
     run: docker node promote node1
     check: [{node: node1, role: manager}, {node: node2, role: manager}]
+    alternatives:
+      - on: node2
+        run: docker node update --role manager node1
+        undo: docker node demote node1
     mistakes:
       - {on: node1, run: docker node promote node1, says: "`node1` is a worker"}
 

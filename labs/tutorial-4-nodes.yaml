@@ -8,9 +8,12 @@ description:
   fr: Créer quatre machines avec docker-machine et en faire un swarm depuis son propre ordinateur.
 lesson:
   title: {en: "A swarm with docker-machine", fr: "Un swarm avec docker-machine"}
-  order: 150
+  part: tutorials
+  picture: diagrams/tutorial-4-nodes.svg
+  order: 430
   level: beginner
   duration: 25m
+  restartable: true
   goals:
     en: |
       * Create machines, and drive their engines from your own computer.
@@ -94,6 +97,9 @@ steps:
       on: node-02
       run: docker info
       missing: {en: node-02 does not run yet., fr: node-02 ne tourne pas encore.}
+    alternatives:
+      - run: docker-machine create --driver=virtualbox --engine-label number=02 node-02
+        undo: docker-machine rm -y node-02
     mistakes:
       - {run: docker-machine create -d virtualbox node-01, says: node-02 does not run}
 
@@ -115,6 +121,9 @@ steps:
       on: node-03
       run: docker info
       missing: {en: node-03 does not run yet., fr: node-03 ne tourne pas encore.}
+    alternatives:
+      - run: docker-machine create --driver=virtualbox --engine-label number=03 node-03
+        undo: docker-machine rm -y node-03
     mistakes:
       - {run: docker-machine create -d virtualbox node-01, says: node-03 does not run}
 
@@ -136,6 +145,9 @@ steps:
       on: node-04
       run: docker info
       missing: {en: node-04 does not run yet., fr: node-04 ne tourne pas encore.}
+    alternatives:
+      - run: docker-machine create --driver=virtualbox --engine-label number=04 node-04
+        undo: docker-machine rm -y node-04
     mistakes:
       - {run: docker-machine create -d virtualbox node-01, says: node-04 does not run}
 
@@ -293,6 +305,9 @@ steps:
       missing:
         en: Your shell does not talk to node-02 yet. Without `eval`, `docker-machine env` only prints the variables.
         fr: Votre shell ne s'adresse pas encore à node-02. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+    alternatives:
+      - run: source <(docker-machine env --shell bash node-02)
+        undo: eval $(docker-machine env node-01)
     mistakes:
       - {run: docker-machine env node-02, says: only prints}
 
@@ -373,6 +388,9 @@ steps:
       missing:
         en: Your shell does not talk to node-03 yet. Without `eval`, `docker-machine env` only prints the variables.
         fr: Votre shell ne s'adresse pas encore à node-03. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+    alternatives:
+      - run: source <(docker-machine env --shell bash node-03)
+        undo: eval $(docker-machine env node-02)
     mistakes:
       - {run: docker-machine env node-03, says: only prints}
 
@@ -398,6 +416,10 @@ steps:
     expect:
       stdout: This node joined a swarm as a worker.
     check: {node: node-03, role: worker}
+    alternatives:
+      - on: node-03
+        run: docker swarm join --token ${workerToken} ${machine.node-02.ip}:2377
+        undo: docker swarm leave && ssh node-01 docker node rm --force node-03
     mistakes:
       - {run: docker swarm join $(docker-machine ip node-01), says: not part of the swarm}
 
@@ -456,6 +478,8 @@ steps:
       capture:
         newWorkerToken: '(SWMTKN-1-\S+)'
       missing: {en: Workers can still join with the old token., fr: "Les workers peuvent encore entrer avec l'ancien jeton."}
+    alternatives:
+      - run: docker-machine ssh node-02 docker swarm join-token --rotate worker
     mistakes:
       - {run: docker swarm join-token --rotate worker, says: old token}
 
@@ -477,6 +501,9 @@ steps:
       missing:
         en: Your shell does not talk to node-04 yet. Without `eval`, `docker-machine env` only prints the variables.
         fr: Votre shell ne s'adresse pas encore à node-04. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+    alternatives:
+      - run: source <(docker-machine env --shell bash node-04)
+        undo: eval $(docker-machine env node-01)
     mistakes:
       - {run: docker-machine env node-04, says: only prints}
 
@@ -523,6 +550,10 @@ steps:
     expect:
       stdout: This node joined a swarm as a worker.
     check: {node: node-04, role: worker}
+    alternatives:
+      - on: node-04
+        run: $(ssh node-01 docker swarm join-token worker | grep SWMTKN)
+        undo: docker swarm leave && ssh node-01 docker node rm --force node-04
     mistakes:
       - {run: "docker swarm join --token ${workerToken} $(docker-machine ip node-01)", says: not part of the swarm}
 
@@ -545,6 +576,9 @@ steps:
       missing:
         en: Your shell does not talk to node-01 yet. Without `eval`, `docker-machine env` only prints the variables.
         fr: Votre shell ne s'adresse pas encore à node-01. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+    alternatives:
+      - run: source <(docker-machine env --shell bash node-01)
+        undo: eval $(docker-machine env node-04)
     mistakes:
       - {run: docker-machine env node-01, says: only prints}
 
@@ -562,6 +596,9 @@ steps:
     expect:
       stdout: Manager node-02 demoted in the swarm.
     check: {node: node-02, role: worker}
+    alternatives:
+      - run: docker node update --role worker node-02
+        undo: docker node promote node-02
     mistakes:
       - {run: docker node demote node-03, says: "is a manager, not a worker"}
 

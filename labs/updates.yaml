@@ -7,9 +7,12 @@ description:
   fr: Livrer une nouvelle version sans fermer la boutique, et retirer une version défectueuse.
 lesson:
   title: {en: Updates and rollbacks, fr: Mises à jour et retours en arrière}
-  order: 50
-  level: intermediate
+  part: basics
+  picture: diagrams/updates.svg
+  order: 40
+  level: beginner
   duration: 25m
+  restartable: true
   goals:
     en: |
       * Update a service, one task after the other.
@@ -73,6 +76,8 @@ steps:
     on: manager-1
     run: docker service update --image swarmlab/shop:2 shop
     check: &version-2 {service: shop, image: "swarmlab/shop:2"}
+    alternatives:
+      - run: docker service update --detach --update-parallelism 2 --image docker.io/swarmlab/shop:2 shop
     mistakes:
       - {run: "docker service update --detach --image busybox shop", says: "has the image `busybox"}
     afterwards:
@@ -114,6 +119,9 @@ steps:
         run: docker service inspect --format '{{.Spec.UpdateConfig.Delay}}' shop
         expect: {stdout: 2s}
         missing: {en: "The delay is `${output}`, not `2s`.", fr: "Le délai est de `${output}`, et non de `2s`."}
+    alternatives:
+      - run: docker service update --detach --update-delay 2000ms shop && docker service update --detach --update-order=start-first shop
+        undo: docker service update --detach --update-delay 0s --update-order stop-first shop
     mistakes:
       - {run: docker service update --detach --update-order start-first --update-delay 2m shop, says: "The delay is `2m0s`"}
 
@@ -152,6 +160,8 @@ steps:
         expect: {stdout: 2s}
         missing: {en: "The check does not run every 2 seconds.", fr: "Le test n'est pas lancé toutes les 2 secondes."}
       - *version-2
+    alternatives:
+      - run: docker service update --detach --health-interval 2s --health-cmd 'wget -qO- http://localhost/ || exit 1' shop
     mistakes:
       - {run: docker service update --detach --health-cmd 'curl -f 127.0.0.1' --health-interval 2s shop, says: has no `curl`}
       - {run: docker service update --detach --health-cmd 'wget -q -O /dev/null 127.0.0.1 || true' --health-interval 2s shop, says: to fail if `wget` does}
@@ -178,6 +188,9 @@ steps:
         run: docker service inspect --format '{{.UpdateStatus.State}}' shop
         expect: {stdout: paused}
         missing: {en: "The swarm is trying version 3.", fr: "Le swarm essaie la version 3."}
+    restartable: false
+    alternatives:
+      - run: docker service update --detach --health-retries 1 --image docker.io/swarmlab/shop:3 shop
     mistakes:
       - {run: "docker pull --quiet swarmlab/shop:3", says: does not have version 3}
     afterwards:
@@ -220,6 +233,8 @@ steps:
     on: manager-1
     run: docker service rollback --detach shop
     check: *version-2
+    alternatives:
+      - run: docker service update --detach --rollback shop
     mistakes:
       - {on: worker-1, run: docker service rollback shop, says: "has the image `swarmlab/shop:3`"}
 
@@ -249,5 +264,7 @@ steps:
         expect: {stdout: rollback_completed}
         missing: {en: "The swarm has not taken version 3 back by itself yet.", fr: "Le swarm n'a pas encore retiré la version 3 de lui-même."}
       - *version-2
+    alternatives:
+      - run: docker service update --detach --update-failure-action=rollback --rollback-order start-first shop && docker service update --detach --image swarmlab/shop:3 shop
     mistakes:
       - {run: docker service update --detach --update-failure-action continue shop, says: "is `continue`"}

@@ -1,6 +1,6 @@
 """Follows every shipped lesson on the page: as a student of a class, and as a careless learner. The tier `course` runs these tests.
 
-LESSONS chooses lessons, and SEED the mishaps. MACHINE_LIGHT=0 uses virtual machines.
+LESSONS chooses lessons, and SEED the mishaps. MACHINE_LIGHT=0 uses virtual machines, and adds the lessons that need them.
 """
 
 import os
@@ -15,6 +15,10 @@ from playwright.sync_api import Page, expect
 from witness import Witness
 
 LESSONS = os.environ.get("LESSONS", "").split() or re.findall(r"^([a-z0-9-]+) +\d", lab("learn", "--language", "en"), re.MULTILINE)
+#: Light machines cannot mount NFS.
+NEED_VIRTUAL_MACHINES = {"shared-volumes"}
+if os.environ.get("MACHINE_LIGHT") != "0":
+    LESSONS = [lesson for lesson in LESSONS if lesson not in NEED_VIRTUAL_MACHINES]
 SEED = int(os.environ.get("SEED") or os.environ.get("SWARMLAB_FIRST_SEED") or 1)
 
 

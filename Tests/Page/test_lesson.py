@@ -62,12 +62,14 @@ def test_the_button_that_destroys_differs_from_the_other_in_french(page: Page, l
 def test_a_second_terminal_sees_what_the_editor_has_saved(page: Page, lesson: Locator) -> None:
     lesson.get_by_role("button", name="Edit stack.yml").click()
     expect(page.locator("textarea[aria-label=Editor]")).to_have_value("services:\n")
+    expect(page.locator("#editor .yaml-key")).to_have_text("services")
     page.locator("textarea[aria-label=Editor]").fill("é: $(id)")
     page.keyboard.press("Control+s")
     expect(page.locator("#editor")).to_contain_text("Saved manager-1:stack.yml")
     page.get_by_role("button", name="+ Terminal").click()
     expect(screen(page, "manager-1/2")).to_contain_text("$")
-    page.keyboard.type("cat stack.yml\n")
+    page.keyboard.type("cat stack.yml; [ $COLUMNS -ge 80 ] && echo wide-$((1 + 1))\n")
+    expect(screen(page, "manager-1/2")).to_contain_text("wide-2")
     expect(screen(page, "manager-1/2")).to_contain_text("é: $(id)")
 
 
@@ -113,4 +115,6 @@ def test_a_lesson_can_be_followed_to_its_end(page: Page, lesson: Locator) -> Non
     learner.confirm(learner.button("skip"))
     expect(lesson).to_contain_text("This was the last exercise")
     page.get_by_role("button", name="All lessons").click()
-    expect(page.locator("#course .card").first).to_contain_text("Your first swarm")
+    expect(page.locator("#course h2").first).to_contain_text("First steps")
+    expect(page.get_by_role("button", name="Begin here: A swarm of three")).to_be_in_viewport()
+    expect(page.locator("#course .card img")).to_have_count(page.locator("#course .card").count())

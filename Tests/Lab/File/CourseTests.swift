@@ -14,7 +14,8 @@ import Testing
     @Test(arguments: lessons) func `a lesson is complete in both languages`(file: String) throws {
         let lesson = try Self.read(file)
         let syllabus = lesson.syllabus
-        #expect(syllabus.order != nil && syllabus.level != nil && syllabus.duration != nil)
+        #expect(syllabus.order != nil && syllabus.level != nil && syllabus.duration != nil && syllabus.part != nil)
+        #expect(syllabus.picture.flatMap(LessonFolder(LabFilesTests.folder).picture) != nil)
         #expect(lesson.silentChecks.isEmpty)
         // The learner's shells name their machines so.
         for name in lesson.machines.map(\.name) { #expect(try MachineSelection(name).machines(of: lesson) == [name]) }
@@ -25,6 +26,19 @@ import Testing
         for step in lesson.steps where step.exercise?.checks.isEmpty == false {
             #expect(step.exercise?.mistakes.isEmpty == false, "\(step.name) has no typical mistake")
         }
+    }
+
+    @Test(arguments: lessons) func `an exercise that does not give its command has another right solution`(file: String) throws {
+        for step in try Self.read(file).steps {
+            guard let exercise = step.exercise, !exercise.checks.isEmpty, case let text = exercise.text["en"] else { continue }
+            let givesCommand = step.place == nil ? !LessonText(text).commands(on: .host).isEmpty : text.contains("${run}")
+            #expect(givesCommand || !exercise.alternatives.isEmpty, "\(step.name)")
+        }
+    }
+
+    @Test func `the course forms a swarm only once`() throws {
+        let course = try Self.lessons.map(Self.read).filter { $0.syllabus.part != .tutorials }
+        #expect(course.filter(\.managers.isEmpty).map(\.name) == ["first-steps"])
     }
 
     @Test(arguments: lessons) func `texts suit every user interface, and have their pictures`(file: String) throws {

@@ -180,8 +180,8 @@ steps:
 
         Avec `restart_policy`, faites-le relancer seulement après un échec, et deux fois au plus.
     hint:
-      en: ["`restart_policy` is under `deploy`. The key `restart` is for `docker compose`, and a swarm ignores it.", "You need `condition: on-failure` and `max_attempts`."]
-      fr: ["`restart_policy` se place sous `deploy`. La clé `restart` sert à `docker compose`, et un swarm l'ignore.", "Il vous faut `condition: on-failure` et `max_attempts`."]
+      en: ["`restart_policy` is under `deploy`.", "You need `condition: on-failure` and `max_attempts`."]
+      fr: ["`restart_policy` se place sous `deploy`.", "Il vous faut `condition: on-failure` et `max_attempts`."]
     on: manager-1
     run: |-
       cat >>shop.yml <<'EOF'
@@ -201,11 +201,11 @@ steps:
         run: docker service inspect --format '{{with .Spec.TaskTemplate.RestartPolicy}}{{.Condition}} {{.MaxAttempts}}{{end}}' shop_mailer
         expect: {stdout: on-failure 2}
         missing:
-          en: The restart policy of `mailer` is not `on-failure` with two attempts. A swarm ignores the key `restart`.
-          fr: La règle de relance de `mailer` n'est pas `on-failure` avec deux essais. Un swarm ignore la clé `restart`.
+          en: The restart policy of `mailer` is not `on-failure` with two attempts.
+          fr: La règle de relance de `mailer` n'est pas `on-failure` avec deux essais.
       - on: manager-1
         run: *file
-        expect: {stdout: {contains: "max_attempts: 2"}}
+        expect: {stdout: {contains: on-failure}}
         missing: &unsaved {en: The setting is not in `shop.yml`., fr: Le réglage ne figure pas dans `shop.yml`.}
     alternatives:
       - run: |-
@@ -213,9 +213,9 @@ steps:
           docker stack deploy -c shop.yml shop
     mistakes:
       - run: |-
-          echo '  mailer: {image: busybox, command: "false", restart: "on-failure:2"}' >>shop.yml
+          echo '  mailer: {image: busybox, command: "false", deploy: {restart_policy: {condition: on-failure}}}' >>shop.yml
           docker stack deploy -c shop.yml shop
-        says: ignores the key `restart`
+        says: with two attempts
         undo: sed -i /mailer/d shop.yml && docker service rm shop_mailer
     afterwards:
       en: "`docker service ps shop_mailer` soon shows three failed tasks, and then no more. Without `window`, the count never starts again."

@@ -143,6 +143,10 @@ steps:
     on: manager-1
     run: docker service update --log-driver journald --log-opt tag=shop shop
     check:
+      - on: manager-1
+        run: docker service inspect --format '{{json .Spec.TaskTemplate.LogDriver}}' shop
+        expect: {stdout: {contains: ['"journald"', '"tag":"shop"']}}
+        missing: {en: "`shop` does not have the driver `journald` with the tag `shop`.", fr: "`shop` n'a pas le pilote `journald` avec le tag `shop`."}
       - {service: shop}
       - on: worker-1
         run: sudo journalctl --quiet --identifier shop

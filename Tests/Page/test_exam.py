@@ -28,7 +28,7 @@ def test_an_exam_gives_points_for_what_a_student_did_alone(page: Page, tmp_path:
         with serving("class", "open", "--no-browser", "exam") as overview:
             page.goto(f"{address}/#{key}")
             ada, trainer = Learner(page), page.context.new_page()
-            expect(ada.lesson).to_contain_text(re.compile(r"Write \d+ into copy.*There is no copy"))
+            expect(ada.lesson).to_contain_text(re.compile(r"Write \d+ into copy\.\s*There is no copy"))
             expect(ada.lesson.locator("menu button")).to_have_text(["Skip", "Undo", "Next"])
             page.get_by_role("button", name="fr", exact=True).click()
             expect(ada.lesson).to_contain_text("pas de copie")

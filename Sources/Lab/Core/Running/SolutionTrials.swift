@@ -13,6 +13,8 @@ struct SolutionTrials {
     private(set) var start: ExerciseStart
     private let solution: Step
     private let exercise: Exercise
+    /// The message at the start of the exercise.
+    private var firstMessage: LocalizedText?
 
     private var runner: StepRunner { start.runner }
     private var lab: Workspace { runner.lab }
@@ -82,7 +84,7 @@ struct SolutionTrials {
         var reasons: [Mismatch] = []
         for alternative in exercise.alternatives {
             let name = alternative.step.name
-            if alternative.undo == nil { try await start.save(for: solution) }
+            if alternative.undo == nil { try await save(before: alternative.step) }
             let result = try await run(alternative.step)
             if result.hasFailed {
                 reasons.append(Mismatch(expected: "\(name) to succeed", actual: result.complaint))
@@ -92,7 +94,7 @@ struct SolutionTrials {
             if let undo = alternative.undo {
                 try await takeBack(with: undo)
             } else {
-                try await start.restore(after: alternative.step)
+                try await restore(after: alternative.step)
             }
         }
         return reasons
@@ -121,7 +123,6 @@ struct SolutionTrials {
         guard try await !isDone() else {
             throw StepError(description: "the checks hold already, so they would accept any variant")
         }
-        try await start.save(for: solution)
         let pace = try await paceOfSolution()
         var reasons: [Mismatch] = []
         for (index, variant) in variants.enumerated() {
@@ -138,13 +139,14 @@ struct SolutionTrials {
     }
 
     private mutating func paceOfSolution() async throws -> Pace {
+        try await save(before: solution)
         let began = SuspendingClock.now
         let result = try await run(solution)
         if result.hasFailed { throw StepError(description: "the solution itself fails: \(result.complaint)") }
         let (unmet, calm) = try await watch(within: solution.timeout, calm: solution.timeout)
         if let unmet { throw StepError(description: "the solution itself does not get Done: \(unmet.reason.actual)") }
         let pace = Pace(duration: .now - began, calm: calm)
-        try await start.restore(after: solution)
+        try await restore(after: solution)
         return pace
     }
 
@@ -154,6 +156,7 @@ struct SolutionTrials {
         let step = Step(
             name: variant.name, line: solution.line, action: .run(variant.command, on: variant.place), input: solution.input,
             until: solution.until.map { Until(within: limit, every: $0.every) }, timeout: limit)
+        try await save(before: step)
         let result = try await run(step)
         if case .error(let reason) = result.verdict {
             throw StepError(description: "the variant \"\(variant.name)\" could not run: \(reason)")
@@ -162,7 +165,7 @@ struct SolutionTrials {
         let hasNoEffect = isRejected ? await start.isUnchanged(byFailed: step) : false
         let (unmet, _) = try await watch(within: hasNoEffect ? .zero : limit, calm: pace.calm * 1.5 + .seconds(3))
         let message = if let unmet { await messages(of: unmet)[0] } else { String?.none }
-        if unmet == nil || !hasNoEffect { try await start.restore(after: step) }
+        if unmet == nil || !hasNoEffect { try await restore(after: step) }
         return message
     }
 
@@ -184,6 +187,27 @@ struct SolutionTrials {
     }
 
     // MARK: Machines
+
+    private mutating func save(before trial: Step) async throws {
+        try await start.save(before: trial)
+        if firstMessage == nil { firstMessage = try await watch(within: .zero, calm: .zero).unmet?.message }
+    }
+
+    /// Trusts the quick way only if the checks then say what they said at the start.
+    private mutating func restore(after trial: Step) async throws {
+        // A rollback needs the previous spec.
+        if case .run(let text, _) = solution.action, !text.contains(#/(service |--)rollback\s/#),
+            await start.restoreInPlace(after: trial)
+        {
+            let waiting = Mismatch(expected: "the exercise to be as at its start", actual: "it is not yet")
+            let difference = try await poll(within: .seconds(15)) { [lab, firstMessage] unmet in
+                guard let unmet, unmet.message == firstMessage else { return waiting }
+                return await SwarmSample(of: lab)?.isBusy == true ? waiting : nil
+            }
+            if difference == nil { return }
+        }
+        try await start.undo()
+    }
 
     private func run(_ step: Step) async throws -> StepResult {
         var values = start.values

@@ -1,12 +1,13 @@
 /// The simple commands of a shell script, and the lines of its here-documents. All parts are slices of the script.
 package struct CommandOutline {
     /// The words of each command. Quotes and substitutions stay in one word.
-    package private(set) var commands: [[Substring]] = []
+    private(set) var commands: [[Substring]] = []
     /// Without their indentation.
     private(set) var documentLines: [Substring] = []
+    private var hasLoopOrCondition = false
 
     /// The objects of `docker` that are the same on all managers.
-    package static let swarmObjects: Set<Substring> = ["config", "node", "secret", "service", "stack"]
+    static let swarmObjects: Set<Substring> = ["config", "node", "secret", "service", "stack"]
     /// Commands that begin with one of these are parts of a loop or a condition, and are left out.
     private static let keywords: Set<Substring> = ["for", "while", "until", "do", "done", "if", "then", "else", "fi"]
 
@@ -32,16 +33,32 @@ package struct CommandOutline {
         add(&words)
     }
 
-    /// Returns true if all commands are those of `docker` for these kinds of objects.
-    package func isAbout(_ objects: Set<Substring>) -> Bool {
-        commands.allSatisfy { $0.first == "docker" && $0.count > 1 && objects.contains($0[1]) }
+    /// True for a single command.
+    package var isSimple: Bool { commands.count == 1 && !hasLoopOrCondition }
+
+    /// True if the script has the same effect on all managers.
+    var isSwarmWide: Bool { !hasLoopOrCondition && commands.allSatisfy { Self.isDocker($0[...], for: Self.swarmObjects) } }
+
+    /// True if it only changes objects of the swarm, networks, and files that need no privileges.
+    package var changesOnlyObjectsAndFiles: Bool {
+        !hasLoopOrCondition
+            && commands.flatMap { $0.split(separator: "|") }.allSatisfy { words in
+                [":", "cat", "echo", "grep", "printf", "sed"].contains(words.first)
+                    || Self.isDocker(words, for: Self.swarmObjects.union(["network"]))
+            }
+    }
+
+    private static func isDocker(_ words: ArraySlice<Substring>, for objects: Set<Substring>) -> Bool {
+        words.first == "docker" && words.dropFirst().first.map(objects.contains) == true
     }
 
     /// Returns true if a here-document follows the command with this index.
     func hasDocument(_ index: Int) -> Bool { commands[index].contains { $0.hasPrefix("<<") } }
 
     private mutating func add(_ words: inout [Substring]) {
-        if let first = words.first, !Self.keywords.contains(first), first != "sleep" { commands.append(words) }
+        if let first = words.first, first != "sleep" {
+            if Self.keywords.contains(first) { hasLoopOrCondition = true } else { commands.append(words) }
+        }
         words = []
     }
 

@@ -42,7 +42,7 @@ public struct SolutionVariant: Sendable, Equatable {
         var variants = changes.map { name, part, replacement in
             Self(name: name, command: text[..<part.startIndex] + replacement + text[part.endIndex...], place: place)
         }
-        if case .machine(let own) = place, !outline.isAbout(CommandOutline.swarmObjects),
+        if case .machine(let own) = place, !outline.isSwarmWide,
             let other = machine(after: own, among: machines)
         {
             variants.append(Self(name: "on \(other)", command: text, place: .machine(other)))

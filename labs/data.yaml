@@ -100,6 +100,8 @@ steps:
       missing:
         en: The shop shows no orders. Its container and its volume are on one node only.
         fr: La boutique n'affiche aucune commande. Son conteneur et son volume ne sont que sur un seul nœud.
+    accepts:
+      - "'echo 4 books >/data/orders' for 'echo 3 books >/data/orders'"
     mistakes:
       - {on: manager-1, run: "docker run --rm -v orders:/data busybox sh -c 'echo 3 books >/data/orders'", says: on one node only, undo: docker volume rm orders}
 
@@ -262,6 +264,8 @@ steps:
     alternatives:
       - run: docker service update --detach --env-add 'MESSAGE=task {{.Task.Slot}} on {{ .Node.Hostname }}' shop
         undo: docker service update --detach --env-rm MESSAGE shop
+    accepts:
+      - "'MESSAGE={{.Node.Hostname}}'x for 'MESSAGE={{.Node.Hostname}}'"
     mistakes:
       - {run: docker service update --detach --env-add "MESSAGE=$(hostname)" shop, says: MESSAGE=manager-1}
 

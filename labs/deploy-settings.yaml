@@ -6,7 +6,7 @@ description:
   en: Put the pace of updates, limits and restarts into the stack file.
   fr: Inscrire le rythme des mises à jour, les limites et les relances dans le fichier de stack.
 lesson:
-  title: {en: The key deploy, fr: La clé deploy}
+  title: {en: Deployment settings, fr: Les réglages de déploiement}
   part: applications
   picture: diagrams/deploy-settings.svg
   order: 90

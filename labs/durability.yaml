@@ -66,6 +66,8 @@ steps:
       expect: {stdout: {pattern: '^[1-9]'}}
       missing: {en: The list `orders` is empty., fr: La liste `orders` est vide.}
     restartable: false
+    accepts:
+      - "\"4 books\" for \"3 books\""
     mistakes:
       - {run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli rpush order "3 books", says: is empty}
 
@@ -206,6 +208,8 @@ steps:
     restartable: false
     alternatives:
       - run: docker exec $(docker ps -q -f name=orders) valkey-cli lpush orders lamp && sudo pkill -KILL -x valkey-server
+    accepts:
+      - "\"3 pens\" for \"2 pens\""
     mistakes:
       - run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli rpush orders "1 lamp"
         says: was not killed

@@ -260,8 +260,7 @@ steps:
     until: 3m
     check:
       - on: worker-1
-        run: systemctl show --property NRestarts --value docker
-        expect: {stdout: {pattern: '^[1-9]'}}
+        run: sudo journalctl --quiet --unit docker --grep status=9/KILL
         missing: {en: The engine has not crashed yet., fr: Le moteur ne s'est pas encore arrêté.}
       - {service: web, replicas: 4}
     mistakes:

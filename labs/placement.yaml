@@ -111,11 +111,12 @@ steps:
     on: manager-1
     run: docker service create --name web --replicas 4 --placement-pref spread=node.labels.zone swarmlab/shop:1
     check:
-      - {service: web, image: "swarmlab/shop:1", replicas: 4}
+      - {service: web, image: "swarmlab/shop:1", replicas: 4, specOnly: true}
       - on: manager-1
         run: docker service inspect --format '{{json .Spec.TaskTemplate.Placement}}' web
         expect: {stdout: {contains: '"SpreadDescriptor":"node.labels.zone"'}}
         missing: {en: "`web` is not spread over `node.labels.zone`.", fr: "`web` n'est pas réparti selon `node.labels.zone`."}
+      - {service: web}
     alternatives:
       - run: docker service create --detach --name web --replicas 0 swarmlab/shop:1 && docker service update --detach --placement-pref-add spread=node.labels.zone --replicas 4 web
     mistakes:
@@ -144,18 +145,19 @@ steps:
     on: manager-1
     run: docker service update --detach --reserve-memory 32M --limit-memory 64M db
     check:
-      - *db
+      - {service: db, specOnly: true}
       - on: manager-1
         run: >-
           docker service inspect db --format
           '{{with .Spec.TaskTemplate.Resources}}{{with .Reservations}}reserve {{.MemoryBytes}}{{end}} {{with .Limits}}limit {{.MemoryBytes}}{{end}}{{end}}'
         expect: {stdout: reserve 33554432 limit 67108864}
         missing: {en: "`db` does not have a reservation of 32 MB and a limit of 64 MB.", fr: "`db` n'a pas une réservation de 32 Mo et une limite de 64 Mo."}
+      - *db
     alternatives:
       - run: docker service update --detach --reserve-memory 32768k --limit-memory 64MB db
         undo: docker service update --detach --reserve-memory 0 --limit-memory 0 db
     mistakes:
-      - {run: docker service update --detach --reserve-memory 32T db, says: insufficient resources}
+      - {run: docker service update --detach --reserve-memory 32T db, says: does not have a reservation of 32 MB}
 
   - name: what a drain does
     text:

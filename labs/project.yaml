@@ -66,7 +66,7 @@ steps:
 
         Dans l'épreuve `kill`, une tâche de `web` a été tuée, et n'est jamais revenue. La boutique doit repartir après n'importe quel nombre
         de plantages.
-    hint: {en: "See the lesson “The key deploy”.", fr: "Voyez la leçon « La clé deploy »."}
+    hint: {en: "See the lesson “Deployment settings”.", fr: "Voyez la leçon « Les réglages de déploiement »."}
     on: manager-1
     run: |-
       sed -i /restart_policy/d shop.yml
@@ -211,6 +211,9 @@ steps:
           sed -i '/replicas/a\      update_config: {failure_action: rollback, monitor: 6s}' shop.yml
           echo '    healthcheck: {test: [CMD, wget, -qO-, "localhost:80"], interval: 1s, retries: 5}' >>shop.yml
           docker stack deploy -c shop.yml shop
+    accepts:
+      - "interval: 3s for interval: 2s"
+      - "without interval: 2s"
     mistakes:
       - {run: "sed -i '/replicas/a\\      update_config: {failure_action: rollback}' shop.yml", says: would not notice, undo: sed -i /update_config/d shop.yml}
 

@@ -169,6 +169,8 @@ steps:
       - run: |-
           printf '    environment: [BACKEND=http://api]\n  api: {image: "swarmlab/shop:2", deploy: {mode: global}}\n' >>shop.yml
           docker stack deploy -c shop.yml shop
+    accepts:
+      - "without version: \"3.8\""
     mistakes:
       - run: |-
           printf '  api:\n    image: swarmlab/shop:2\n' >>shop.yml

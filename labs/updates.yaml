@@ -266,5 +266,7 @@ steps:
       - *version-2
     alternatives:
       - run: docker service update --detach --update-failure-action=rollback --rollback-order start-first shop && docker service update --detach --image swarmlab/shop:3 shop
+    accepts:
+      - swarmlab/shop:4 for swarmlab/shop:3
     mistakes:
       - {run: docker service update --detach --update-failure-action continue shop, says: "is `continue`"}

@@ -204,7 +204,7 @@ export class Lesson {
       button("hint", isLearning && lesson.hintsLeft > 0, () => this.#send("hint")),
       button("solution", isLearning && !isFresh && (!lesson.isOpen || lesson.commands.length > 0), () => this.#send("solve")),
     ];
-    const skipping = isHidden ? "skipPreparation" : this.connection.values.get("seat")?.section ? "skipInExam" : "skipExercise";
+    const skipping = this.connection.values.get("seat")?.section ? "skipInExam" : isHidden ? "skipPreparation" : "skipExercise";
     return [
       ...lesson.allowsHelp ? help : [],
       button("skip", isHidden || (isLearning && !lesson.isOpen), () => ask(say("skip"), say(skipping), () => this.#send("skip"), false)),

@@ -68,7 +68,7 @@ function drawPort(row, { port, isHostMode, doors }) {
   const text = doors.every((door) => isSilent(door) || !door.answers.length) ? say("silent")
     : silent ? say("silentNodes", silent, doors.length)
     : silence ? say("outage", `${(silence / 1000).toFixed(1)} s`) : say("steady");
-  result.textContent = isHostMode ? `${say("hostMode")}, ${text}` : text;
+  result.textContent = isHostMode ? `host · ${text}` : text;
   result.className = silence ? "silence" : "";
   const create = () => element("span", { className: "door" }, link(), element("span", { className: "strip", role: "img" }));
   match(strips, doors.map((door) => [door.machine, door]), create, drawDoor);

@@ -24,7 +24,9 @@ def test_an_exam_gives_points_for_what_a_student_did_alone(page: Page, tmp_path:
     sections = [f"{FOLDER}/exam.yaml:2-4", f"{FOLDER}/puzzles.yaml", f"{FOLDER}/puzzles.yaml"]
     options = ["--students", "Ada,Bob", "--address", "127.0.0.1", "--port", "8444", "--overcommit", "--language", "en"]
     try:
-        address, key = re.findall(r"\(Ada\) can begin at (https://\S+) with key (\S+)", lab("class", "up", "--exam", *sections, *options))[0]
+        address, key = re.findall(r"\(Ada\) can begin at (https://\S+) with key (\S+)", lab("class", "up", "--exam", *sections, *options))[
+            0
+        ]
         with serving("class", "open", "--no-browser", "exam") as overview:
             page.goto(f"{address}/#{key}")
             ada, trainer = Learner(page), page.context.new_page()
@@ -44,7 +46,7 @@ def test_an_exam_gives_points_for_what_a_student_did_alone(page: Page, tmp_path:
             ada.confirm(ada.enabled("skip"))
             puzzles = []
             for section in (2, 3):
-                expect(page.locator("#seat")).to_contain_text(f"{section} of 3")
+                expect(page.locator("#seat")).to_contain_text(f"partie {section} sur 3")
                 expect(ada.lesson).to_contain_text("A file is in the way")
                 puzzles.append(ada.lesson.locator("h2").inner_text())
                 ada.type("one", "rm *")

@@ -86,7 +86,7 @@ def test_each_node_is_asked_and_the_tasks_of_a_node_differ_in_colour(page: Page,
     mesh, direct = (page.locator("#ports li", has_text=port) for port in (":8082", ":8083"))
     try:
         expect(direct.locator(".door")).to_have_text(["worker-1"])
-        expect(direct).to_contain_text("mode host, always answered")
+        expect(direct).to_contain_text("host · always answered")
         expect(page.locator(".task.running")).to_have_count(5)
         assert len(set(page.locator(".task").evaluate_all("all => all.map((task) => task.style.cssText)"))) == 5
         lab("fault", "page", "block", "worker-1", "--port", "4789/udp")

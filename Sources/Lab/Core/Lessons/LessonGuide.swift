@@ -289,7 +289,12 @@ public actor LessonGuide {
         }
         // Without a command, try again: a machine may be restarting.
         switch await nextCommand(within: .seconds(10)) {
-        case .skip: try await finish(step)
+        case .skip:
+            // Without its preparation, an exercise may be done from the start.
+            if lab.topology.isExam, let next = steps.dropFirst(number).firstIndex(where: { $0.exercise != nil }) {
+                progress.solved.insert(next + 1)
+            }
+            try await finish(step)
         case .undo(let target): try await undo(to: target)
         case .hint, .solve, .answer, .next, nil: break
         }
@@ -329,7 +334,10 @@ public actor LessonGuide {
 
     private func undo(to target: Int) async throws {
         let exercises = steps.indices.filter { steps[$0].exercise != nil }
-        guard exercises.indices.contains(target) else { return }
+        // For a later exercise, lab would do the present one, which would count as the learner's.
+        guard exercises.indices.contains(target), target <= exercises.count(where: { $0 < progress.position.step }) else {
+            return
+        }
         (stage.phase, stage.unmet, stage.notice) = (.busy(LessonMessage.newMachines), nil, nil)
         var notice: LocalizedText?
         do {
@@ -417,7 +425,7 @@ public actor LessonGuide {
         if view.current == 0 { view.goals = lab.topology.syllabus.goals.map { wording.text($0) } }
         switch stage.phase {
         case .preparing(let isSlow):
-            let isSecret = lab.topology.puzzles > 0 || !lab.topology.allowsHelp
+            let isSecret = lab.topology.puzzles > 0 || lab.topology.isExam
             view.phase = .preparing(isSlow && !isSecret && steps.indices.contains(stage.step) ? steps[stage.step].name : "")
         case .busy(let text): view.phase = .busy(wording.text(text))
         case .learning: view.phase = .learning

@@ -25,7 +25,7 @@ public struct LessonView: Sendable, Equatable {
         public var isSolved: Bool
     }
 
-    /// What a trainer reads about a student.
+    /// The texts that a trainer reads about a student.
     public struct Summary: Codable, Sendable, Equatable {
         /// The titles of the lesson and of the current exercise.
         public var lesson: String

@@ -9,7 +9,7 @@ public struct ExerciseChoice: Sendable {
     /// Returns the lesson with only these exercises. It ends after the last of them.
     public func applied(to lesson: Topology) -> Topology {
         var exam = lesson
-        exam.allowsHelp = allowsHelp
+        (exam.isExam, exam.allowsHelp) = (true, allowsHelp)
         exam.syllabus.summary = nil
         // The goals of a puzzle describe its swarm.
         if lesson.puzzles == 0 { exam.syllabus.goals = nil }

@@ -35,6 +35,7 @@ public struct Topology: Sendable {
     /// The seed that has chosen the puzzle and the constants.
     public private(set) var seed: Int?
     public var syllabus = Syllabus()
+    public var isExam = false
     /// False if learners get neither hints nor solutions.
     public var allowsHelp = true
     public var writes: Writes?

@@ -41,7 +41,9 @@ actor ClassSeat {
     private let queue: ClassQueue
     private let proxy: ServiceProxy?
     private let open: @Sendable (_ section: Int) async throws -> Workspace
+    /// The language of the class, and the one that the student has chosen.
     private let language: String
+    private var ownLanguage: String?
     private var hosts: [String] = []
     private var sitting: ExamSitting?
     private var lab: ClassLab?
@@ -151,7 +153,8 @@ actor ClassSeat {
         workspace.events = { [weak self] event in Task { await self?.note(event) } }
         let lab = ClassLab(workspace, lesson: sitting?.exam.lesson(ofSection: section, from: workspace.topology))
         self.lab = lab
-        var options = LivePage.Options(language: language, hasLesson: workspace.topology.isLesson, pausesWithoutClients: true)
+        var options = LivePage.Options(
+            language: ownLanguage ?? language, hasLesson: workspace.topology.isLesson, pausesWithoutClients: true)
         (options.maxCheckpoints, options.proxy) = (6, proxy)
         options.beginUndo = { [weak self, queue, number = student.number] in
             await self?.setReturning(true)
@@ -202,6 +205,7 @@ actor ClassSeat {
         default: status.detail = view.notice ?? ""
         }
         grade(view)
+        ownLanguage = view.language
         await lab?.workstation?.use(language: view.language)
         await publish()
     }
@@ -282,7 +286,7 @@ actor ClassSeat {
                 number: student.number, name: student.name, phase: status.phase, detail: status.detail, isUp: isUp,
                 ahead: place?.ahead, isOnline: status.isOnline, isWatched: clients.values.contains(.trainer), isReset: isReset,
                 needsHelp: status.helpSince != nil, guest: guest,
-                language: language, hosts: hosts, section: sitting.map { $0.record.section + 1 },
+                language: ownLanguage ?? language, hosts: hosts, section: sitting.map { $0.record.section + 1 },
                 sections: sitting?.exam.sections.count))
     }
 

@@ -48,6 +48,21 @@ import Testing
         }
     }
 
+    @Test func `neither an undo to a later exercise nor a skipped preparation earns a point`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        var lab = try lesson.lab.workspace(LessonFixture.lesson.replacing("run: create base", with: "run: list never, until: 1h"))
+        lab.topology = ExerciseChoice([1, 3], allowsHelp: false).applied(to: lab.topology)
+        _ = try await LabUp(lab).run()
+        try await lesson.learn(in: lab) { guide in
+            try await lesson.wait("the preparation") { !$0.exercises.isEmpty }
+            for command in [LessonGuide.Command.undo(to: 1), .skip] { await guide.send(command) }
+            try await lesson.wait("the first exercise") { $0.missing != nil }
+            #expect(
+                lesson.view.current == 0 && lesson.view.rewinds == 0 && lesson.view.exercises.map(\.isSolved) == [true, false])
+        }
+    }
+
     @Test func `without help, a learner gets no solution`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }

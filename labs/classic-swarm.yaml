@@ -100,6 +100,11 @@ steps:
       expect:
         http: {url: 'http://${machine.consul.ip}:8500/v1/status/leader', contains: ':8300"'}
       missing: {en: Consul does not answer on port 8500 yet., fr: Consul ne répond pas encore sur le port 8500.}
+    accepts:
+      - without --name consul
+      - manager for consul
+      - without -h consul
+      - manager for consul (2)
     mistakes:
       - {run: docker $(docker-machine config consul) run --rm progrium/consul --help, says: does not answer on port 8500}
 
@@ -136,10 +141,15 @@ steps:
     expect:
       output: {contains: Configuring swarm...}
     check:
-      on: manager
-      run: docker ps --format '{{.Names}}'
-      expect: {stdout: {pattern: '^swarm-agent-master$'}}
-      missing: {en: No manager runs on the machine `manager` yet., fr: Aucun manager ne tourne encore sur la machine `manager`.}
+      - on: manager
+        run: docker ps --format '{{.Names}}'
+        expect: {stdout: {pattern: '^swarm-agent-master$'}}
+        missing: {en: No manager runs on the machine `manager` yet., fr: Aucun manager ne tourne encore sur la machine `manager`.}
+      - on: consul
+        run: nc -zw 3 ${machine.manager.ip} 4000
+        missing: {en: The manager does not listen on port 4000., fr: Le manager n'écoute pas sur le port 4000.}
+      - expect: {http: {url: 'http://${machine.consul.ip}:8500/v1/kv/?keys', contains: '${machine.manager.ip}:2376', timeout: 5s}}
+        missing: {en: Consul does not know the engine of `manager`., fr: Consul ne connaît pas le moteur de `manager`.}
     mistakes:
       - {run: docker-machine create -d virtualbox --swarm --swarm-master manager, says: No manager runs}
 

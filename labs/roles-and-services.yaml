@@ -78,6 +78,8 @@ steps:
         capture:
           token: '(SWMTKN-1-\S+)'
         missing: {en: There is no swarm yet., fr: Il n'y a pas encore de swarm.}
+    accepts:
+      - without --advertise-addr=${machine.manager.ip}
     mistakes:
       - {on: worker1, run: docker swarm init, says: "was created on `worker1`", undo: docker swarm leave --force}
 

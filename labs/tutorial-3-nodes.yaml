@@ -82,6 +82,8 @@ steps:
         capture:
           workerToken: '(SWMTKN-1-\S+)'
         missing: {en: master is not a manager yet., fr: master n'est pas encore manager.}
+    accepts:
+      - without --advertise-addr ${machine.master.ip}
     mistakes:
       - {on: node1, run: docker swarm init, says: "was created on `node1`", undo: docker swarm leave --force}
 
@@ -256,6 +258,8 @@ steps:
       stdout:
         pattern: '^[a-z0-9]{25}$'
     check: {service: web, replicas: 1, image: "xataz/nginx:mainline", ports: "80:8080"}
+    accepts:
+      - without --replicas 1
     mistakes:
       - {run: "docker service create --detach --name wbe xataz/nginx:mainline", says: but one called `wbe`, undo: docker service rm wbe}
 

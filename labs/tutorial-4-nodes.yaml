@@ -257,6 +257,9 @@ steps:
           workerToken: '(SWMTKN-1-\S+)'
           managerToken: 'SWMTKN-1-\S+\s+(SWMTKN-1-\S+)'
         missing: {en: node-01 is not a manager yet., fr: node-01 n'est pas encore manager.}
+    accepts:
+      - without --advertise-addr $(docker-machine ip node-01):2377
+      - without --listen-addr $(docker-machine ip node-01):2377
     mistakes:
       - {on: node-02, run: docker swarm init, says: "was created on `node-02`", undo: docker swarm leave --force}
 

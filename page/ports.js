@@ -23,8 +23,7 @@ export class Ports {
   }
 
   draw() {
-    /** @type {[string, {isHostMode: boolean, machines: string[]}][]} */
-    const ports = this.connection.all("port/");
+    const ports = /** @type {[string, {isHostMode: boolean, machines: string[]}][]} */ (this.connection.all("port/"));
     const legend = document.getElementById("legend");
     legend.hidden = !ports.length;
     legend.textContent = say("legend");

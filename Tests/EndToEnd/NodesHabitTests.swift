@@ -146,6 +146,9 @@ struct NodesHabitTests {
                 }
             }
         }
+        // The engine gets its port again while a client has a connection to it.
+        try await worker.sh("setsid bash -c 'exec 3<>/dev/tcp/\(manager.address)/9323; sleep 30' >/dev/null 2>&1 & sleep 1")
+        try await manager.sh("systemctl restart docker")
     }
 
     private func connectsLater(_ cluster: Cluster) async throws {

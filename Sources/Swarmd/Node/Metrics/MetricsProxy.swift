@@ -65,6 +65,8 @@ public struct MetricsProxy: Sendable {
 
     private func listen(on host: String, transparent option: (level: Int, name: Int32)) async throws -> Listener {
         try await ServerBootstrap(group: group)
+            // Accepted connections have the engine's port. Without this option, they keep an engine that restarts from binding it.
+            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .serverChannelOption(
                 ChannelOptions.Types.SocketOption(
                     level: .init(rawValue: Int32(option.level)), name: .init(rawValue: option.name)), value: 1

@@ -352,7 +352,7 @@ let package = Package(
             ],
             path: "Tests/Lab/Commands", swiftSettings: settings),
         .testTarget(
-            name: "LabPageTests", dependencies: ["LabPage", "LabClasses", "LabCore", "LabFile", "Processes"],
+            name: "LabPageTests", dependencies: ["LabFakes", "LabPage", "LabClasses", "LabCore", "LabFile", "Processes"],
             path: "Tests/Lab/Page", swiftSettings: settings),
         .testTarget(
             name: "LabClassesTests",

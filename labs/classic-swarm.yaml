@@ -251,6 +251,8 @@ steps:
       run: echo $DOCKER_HOST
       expect: {stdout: 'tcp://${machine.manager.ip}:4000'}
       missing: {en: Your shell does not talk to the cluster yet., fr: Votre shell ne s'adresse pas encore au cluster.}
+    accepts:
+      - without command 2
     mistakes:
       - {run: eval $(docker-machine env manager), says: does not talk to the cluster}
 

@@ -49,6 +49,7 @@ actor PageControl {
         let names = (try? LabCheckpoints(lab).all().map(\.name)) ?? []
         // A lesson on light machines has one for each exercise, which only its undo should use.
         status.checkpoints = names.filter { !(lab.topology.isLight && lab.topology.isLesson && Names.isStepCheckpoint($0)) }
+        if lab.topology.isExam { status.checkpoints = [] }
         await publish(status)
     }
 
@@ -65,6 +66,9 @@ actor PageControl {
 
     private func run(_ command: Command) async throws {
         switch command {
+        // A rewind to the time before a puzzle would solve it.
+        case .checkpoint where lab.topology.isExam, .rewind where lab.topology.isExam:
+            throw LabError("an exam has no checkpoints; to start an exercise again, undo it")
         case .kill(let name): try await Fault(.kill, [known(name)]).apply(to: lab)
         case .start(let name): try await Fault(.start, [known(name)]).apply(to: lab)
         case .drain(let name): try await setAvailability("drain", of: name)

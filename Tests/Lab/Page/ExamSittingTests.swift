@@ -1,4 +1,5 @@
 import Foundation
+import LabFakes
 import Testing
 
 @testable import LabClasses
@@ -7,6 +8,19 @@ import Testing
 @testable import LabPage
 
 @Suite struct ExamSittingTests {
+    @Test(arguments: [PageControl.Command.checkpoint("mine"), .rewind("step-1")])
+    func `a student cannot go back to before a puzzle`(command: PageControl.Command) async throws {
+        let root = TestFolder.path()
+        defer { try? FileManager.default.removeItem(at: root) }
+        var exam = try #require(TopologyReader.read("name: t\nmachines: {a: none}").topology)
+        exam.isExam = true
+        let lab = Workspace(topology: exam, file: root, source: "", fleet: FakeFleet(), store: LabStore(root: root))
+        await confirmation("the refusal") { refused in
+            let control = PageControl(lab) { if $0.error?.contains("an exam has no checkpoints") == true { refused() } }
+            await control.perform(command)
+        }
+    }
+
     @Test func `results outlast a crash of the server, and a move to another host`() throws {
         let stores = ["one", "two"].map {
             ClassStore(root: FileManager.default.temporaryDirectory.appending(path: UUID().uuidString), name: $0)

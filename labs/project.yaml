@@ -227,7 +227,8 @@ steps:
         docker-machine ssh manager-1 cat shop.yml >shop.yml && lab try shop.yml --survive --no-advice
         ```
 
-        You are done when the report says that the stack survives. Then make it harder: add `--max-outage 10s --only update:web,release:web`.
+        You are done when no trial fails. On light machines, two get a `?`, because only virtual ones can lose data in a power failure.
+        Then make it harder: add `--max-outage 10s --only update:web,release:web`.
 
         In a class, give `shop.yml` to your trainer, whose computer can run the trials.
       fr: |
@@ -238,7 +239,8 @@ steps:
         docker-machine ssh manager-1 cat shop.yml >shop.yml && lab try shop.yml --survive --no-advice
         ```
 
-        Vous avez terminé quand le rapport dit que la stack survit. Corsez ensuite l'épreuve : ajoutez
+        Vous avez terminé quand aucune épreuve n'échoue. Sur des machines légères, deux reçoivent un `?`, car seules les machines virtuelles
+        peuvent perdre des données dans une panne de courant. Corsez ensuite l'épreuve : ajoutez
         `--max-outage 10s --only update:web,release:web`.
 
         En classe, remettez `shop.yml` à votre formateur, dont l'ordinateur peut lancer les épreuves.

@@ -52,7 +52,9 @@ def test_the_slices_leave_no_test_lesson_or_lab_out() -> None:
     assert {file.stem for file in tracked(":(glob)Tests/Computers/*.sh")} <= names
     lessons = [file.stem for file in tracked("labs/*.yaml") if re.search(r"^lesson:", file.read_text(), re.MULTILINE)]
     assert lessons
-    assert {f"Tests/Page/course.py::test_a_student_can_do_the_lesson[{lesson}]" for lesson in lessons} <= names
+    # The tier course has light machines, so only the tier lab-vm runs a lesson that needs virtual ones.
+    unfollowed = [lesson for lesson in lessons if f"Tests/Page/course.py::test_a_student_can_do_the_lesson[{lesson}]" not in names]
+    assert unfollowed == [lesson for lesson in lessons if ("lab-vm", lesson) in found]
 
 
 def test_the_table_of_folders_is_up_to_date() -> None:

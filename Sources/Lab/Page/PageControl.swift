@@ -46,10 +46,9 @@ actor PageControl {
         do {
             status.cut = Set(try FaultList(lab).all().filter { $0.fault.verb == .cut }.flatMap(\.fault.machines)).sorted()
         } catch { status.error = "\(error)" }
-        let names = (try? LabCheckpoints(lab).all().map(\.name)) ?? []
+        let names = lab.topology.isExam ? [] : (try? LabCheckpoints(lab).all().map(\.name)) ?? []
         // A lesson on light machines has one for each exercise, which only its undo should use.
         status.checkpoints = names.filter { !(lab.topology.isLight && lab.topology.isLesson && Names.isStepCheckpoint($0)) }
-        if lab.topology.isExam { status.checkpoints = [] }
         await publish(status)
     }
 

@@ -141,7 +141,7 @@ actor ClassSeat {
         (lab, page, status.finishedSteps, student.finishedSteps) = (nil, nil, 0, 0)
         await state.replace("", with: [:])
         await show(.preparing, "")
-        try await sitting?.removeFormerLab()
+        try await sitting?.removeLab()
         try sitting?.noteRemoval()
         status.record = sitting?.record
     }

@@ -5,13 +5,12 @@ import LabCore
 struct ExamSitting: Sendable {
     let exam: Exam
     private(set) var record: ExamRecord
+    /// Removes all machines of the student. Call ``noteRemoval()`` afterwards.
+    let removeLab: @Sendable () async throws -> Void
     private let student: Int
     private let store: ClassStore
-    private let removeLab: @Sendable () async throws -> Void
 
     /// Continues with the results on this host, or with those from another one if it has got further.
-    ///
-    /// - Parameter removeLab: removes all machines of the student.
     init(
         _ exam: Exam, of student: ClassRoster.Student, seed: Int, store: ClassStore,
         removeLab: @escaping @Sendable () async throws -> Void
@@ -28,9 +27,6 @@ struct ExamSitting: Sendable {
         new.follow(view)
         try replaceRecord(by: new)
     }
-
-    /// Removes the machines of the section before. Call ``noteRemoval()`` afterwards.
-    func removeFormerLab() async throws { try await removeLab() }
 
     mutating func noteRemoval() throws {
         var new = record

@@ -23,7 +23,9 @@ public struct LessonProgress: Codable, Sendable, Equatable {
         let names = steps.map(\.name)
         if let former = stepNames, former != names {
             let marked = former.enumerated().filter { solved.contains($0.offset + 1) }
-            solved = Set(marked.compactMap { names.firstIndex(of: $0.element).map { $0 + 1 } })
+            let renamed = names.indices.filter { !former.contains(names[$0]) }
+            let places = marked.compactMap { index, name in names.firstIndex(of: name) ?? renamed.first { $0 == index } }
+            solved = Set(places.map { $0 + 1 })
         }
         stepNames = names
     }

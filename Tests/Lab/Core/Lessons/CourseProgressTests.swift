@@ -7,6 +7,15 @@ import Testing
 @testable import LabCore
 
 @Suite struct CourseProgressTests {
+    @Test(arguments: [(["a", "new", "c"], [2]), (["b", "a", "c"], [1]), (["a", "c"], []), (["a"], [])])
+    func `the mark of a shown exercise outlasts a new name or place, but not its removal`(names: [String], marks: [Int]) throws {
+        let steps = names.map { "{name: \($0), text: x}" }.joined(separator: ", ")
+        var progress = LessonProgress()
+        (progress.stepNames, progress.solved) = (["a", "b", "c"], [2])
+        progress.adapt(to: try #require(TopologyReader.read("name: t\nmachines: {m: none}\nsteps: [\(steps)]").topology).steps)
+        #expect(progress.solved == Set(marks))
+    }
+
     private func lesson(_ name: String, order: Int) throws -> Topology {
         try #require(
             TopologyReader.read("name: \(name)\nlesson: {order: \(order)}\nmachines: {m: none}\nsteps: [{text: a}]").topology)

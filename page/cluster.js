@@ -117,7 +117,7 @@ export class Cluster {
 
   task(id, task) {
     const name = this.serviceName(task.service) + (task.slot ? `.${task.slot}` : "");
-    const isEnding = task.desired === "shutdown" || task.desired === "remove";
+    const isEnding = task.desired === "shutdown" || task.desired === "remove" || task.state === "complete";
     const state = ["failed", "rejected", "orphaned"].includes(task.state) ? "failed" : isEnding ? "ending" : task.state === "running" ? "running" : "starting";
     const chip = this.chip(task.service, "", state);
     chip.style.setProperty("--colour", task.colour);

@@ -3,7 +3,7 @@ import { element, match } from "./elements.js";
 import { say } from "./phrases.js";
 
 /**
- * @typedef {[time: number, milliseconds: number | null, task: string | null]} Answer
+ * @typedef {[time: number, milliseconds: number | null, task: string | null, errorStatus?: number]} Answer
  * @typedef {{machine: string, answers: Answer[], colours: string[], link?: string}} Door
  * @typedef {{port: string, isHostMode: boolean, doors: Door[]}} Port
  */
@@ -49,6 +49,11 @@ function link() {
 }
 
 /** @param {Door} door */
+function errorStatus({ answers }) {
+  return answers.at(-1)?.[3];
+}
+
+/** @param {Door} door */
 function isSilent({ answers }) {
   return answers.at(-1)?.[1] === null;
 }
@@ -62,10 +67,12 @@ function drawPort(row, { port, isHostMode, doors }) {
   const address = (doors.find((door) => !isSilent(door)) ?? doors[0])?.link;
   name.textContent = `:${port}${address ? " ↗" : ""}`;
   if (address) Object.assign(name, { href: address, title: say("openPort", port) });
-  const silence = Math.max(0, ...doors.map((door) => longestSilence(door.answers)));
+  const silence = Math.max(0, ...doors.map((door) => longestOutage(door.answers)));
   const silent = doors.filter(isSilent).length;
+  const errors = doors.map(errorStatus).filter(Boolean);
   const text = doors.every((door) => isSilent(door) || !door.answers.length) ? say("silent")
     : silent ? say("silentNodes", silent, doors.length)
+    : errors.length ? say("errorNodes", errors[0], errors.length, doors.length)
     : silence ? say("outage", `${(silence / 1000).toFixed(1)} s`) : say("steady");
   result.textContent = isHostMode ? `host · ${text}` : text;
   result.className = silence ? "silence" : "";
@@ -83,29 +90,30 @@ function drawDoor(node, door) {
   name.textContent = machine;
   if (door.link) name.setAttribute("href", door.link);
   node.classList.toggle("silent", isSilent(door));
-  strip.setAttribute("aria-label", `${machine}: ${say(isSilent(door) ? "silent" : "answers")}`);
+  strip.setAttribute("aria-label", `${machine}: ${errorStatus(door) ? say("httpError", errorStatus(door)) : say(isSilent(door) ? "silent" : "answers")}`);
   // The blocks move on, so that only the new one is drawn.
   while (strip.firstElementChild && !(Number(strip.firstElementChild.getAttribute("data-time")) >= (answers[0]?.[0] ?? Infinity))) strip.firstElementChild.remove();
-  answers.forEach(([time, duration, task], index) => {
+  answers.forEach(([time, duration, task, status], index) => {
     const block = /** @type {HTMLElement} */ (strip.children[index] ?? strip.appendChild(element("i")));
-    const colour = duration === null ? "" : colours[index];
+    const hasFailed = duration === null || status;
+    const colour = hasFailed ? "" : colours[index];
     if (block.dataset.key === `${time}${colour}`) return;
     Object.assign(block.dataset, { key: `${time}${colour}`, time, task: task ?? "" });
-    block.className = duration === null ? "silence" : "";
+    block.className = hasFailed ? "silence" : "";
     block.style.background = colour;
-    block.title = `${new Date(time).toLocaleTimeString()}: ${duration === null ? say("silent") : `${duration} ms`}`;
+    block.title = `${new Date(time).toLocaleTimeString()}: ${duration === null ? say("silent") : status ? say("httpError", status) : `${duration} ms`}`;
   });
 }
 
 /**
- * The time in milliseconds from the first request without an answer to the next answer.
+ * The time in milliseconds from the first request that failed to the next good answer.
  *
  * @param {Answer[]} answers
  */
-function longestSilence(answers) {
+function longestOutage(answers) {
   let [longest, start] = [0, NaN];
-  for (const [time, duration] of answers) {
-    if (duration === null) start ||= time;
+  for (const [time, duration, , status] of answers) {
+    if (duration === null || status) start ||= time;
     else if (start) [longest, start] = [Math.max(longest, time + duration - start), NaN];
   }
   return start ? Math.max(longest, answers.at(-1)[0] - start, 1) : longest;

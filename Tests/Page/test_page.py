@@ -97,6 +97,17 @@ def test_each_node_is_asked_and_the_tasks_of_a_node_differ_in_colour(page: Page,
         on_manager("docker service rm mesh direct")
 
 
+def test_an_error_of_the_server_is_no_answer(page: Page, address: str) -> None:
+    page.goto(address)
+    on_manager("docker service create --detach --name front -p 8084:80 --env BACKEND=http://127.0.0.1:1 swarmlab/shop:1")
+    port = page.locator("#ports li", has_text=":8084")
+    try:
+        expect(port).to_contain_text("error 502 from 3 of 3")
+        expect(port.locator("i:not(.silence)")).to_have_count(0)
+    finally:
+        on_manager("docker service rm front")
+
+
 def test_terminals_survive_a_reload_and_a_new_server(page: Page, cluster: str) -> None:
     with serving("open", "--no-browser", cluster) as address:
         page.goto(address)

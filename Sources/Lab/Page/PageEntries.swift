@@ -93,11 +93,14 @@ enum PageEntries {
         /// Nil without an answer.
         var milliseconds: Int?
         var task: String?
+        var errorStatus: Int?
+
+        var hasFailed: Bool { milliseconds == nil || errorStatus != nil }
 
         init(_ answer: PortWatch.Answer, task: String?) {
             time = Int64(answer.time.timeIntervalSince1970 * 1000)
             milliseconds = answer.duration.map { Int($0 / .milliseconds(1)) }
-            self.task = task
+            (self.task, errorStatus) = (task, answer.errorStatus)
         }
 
         func encode(to encoder: any Encoder) throws {
@@ -105,6 +108,7 @@ enum PageEntries {
             try values.encode(time)
             try values.encode(milliseconds)
             try values.encode(task)
+            if let errorStatus { try values.encode(errorStatus) }
         }
     }
 

@@ -78,7 +78,7 @@ actor PageTerminal {
     private func offerRestart() async {
         guard connect != nil else { return }
         isOver = true
-        await deliver(ByteBuffer(string: "\r\nThe connection has ended. Press Enter to connect again. "))
+        await deliver(ByteBuffer(string: "\r\nThe connection has ended. Press Enter to connect again.\r\n"))
     }
 
     func end() async {

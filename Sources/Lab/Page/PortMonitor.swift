@@ -62,7 +62,7 @@ actor PortMonitor {
     }
 
     private func pause() async throws {
-        let latest = answers.values.map { $0.suffix(5).map { $0.milliseconds == nil } }
+        let latest = answers.values.map { $0.suffix(5).map(\.hasFailed) }
         // The length of a silence needs more answers, but not a node that stays silent.
         let isFailing = latest.contains { $0.contains(true) && $0.contains(false) }
         try await Task.sleep(for: isFailing ? .milliseconds(250) : .seconds(1))

@@ -29,6 +29,8 @@ package final class FakeFleet: Fleet, Sendable {
         package var outdated: Set<String> = []
         /// Machines that run, and whose engines never answer.
         package var unresponsive: Set<String> = []
+        /// Runs before each connection to an engine.
+        package var beforeConnection: @Sendable () async throws -> Void = {}
         /// Machines whose creation was interrupted.
         package var incomplete: Set<String> = []
         /// The time for which the first machine stands still in a checkpoint.
@@ -310,6 +312,7 @@ package final class FakeFleet: Fleet, Sendable {
             throw FakeError("Host is not running")
         }
         guard !state.withLock({ $0.unresponsive.contains(name) }) else { throw FakeError("No route to host") }
+        try await state.withLock { $0.beforeConnection }()
         return FakeSwarmControl(name: name, address: machine.address ?? "", swarms: swarms)
     }
 

@@ -26,7 +26,7 @@ public struct LabWatch: Sendable {
         var (lastChange, nextMachines, nextSwarm) = (SuspendingClock.now, SuspendingClock.now, SuspendingClock.now)
         var pausedUntil = SuspendingClock.now
         while true {
-            let old = view
+            var old = view
             if SuspendingClock.now >= nextMachines {
                 let start = SuspendingClock.now
                 try await update(&view)
@@ -39,10 +39,19 @@ public struct LabWatch: Sendable {
             }
             for name in running where listeners[name] == nil { listeners[name] = listen(to: name, bell) }
             if view.machines != old.machines { bell.ring() }
+            // The failure of a machine may be the reason why the swarm will not answer.
+            if view != old, old.machines.contains(where: { $0.machine != nil }) {
+                (old, lastChange) = (view, .now)
+                await publish(view)
+            }
             // An emulated manager answers slowly, and needs its processor for other things.
             if SuspendingClock.now >= pausedUntil, bell.hasRung() || SuspendingClock.now >= nextSwarm {
                 let start = SuspendingClock.now
-                await updateSwarm(&view, running)
+                guard let new = try await withSwarm(view, running) else {
+                    nextMachines = .now
+                    continue
+                }
+                view = new
                 let rest = (SuspendingClock.now - start) * 5
                 pausedUntil = .now + (lab.topology.isLight ? min(rest, Self.pause) : rest)
                 let isRestless = view.isChanging || start - lastChange < Self.restlessness
@@ -61,6 +70,27 @@ public struct LabWatch: Sendable {
         let present = try await lab.machines()
         for index in view.machines.indices {
             view.machines[index].machine = present.first { $0.name == view.machines[index].name }
+        }
+    }
+
+    /// Returns the view with the present swarm; nil if a machine starts or stops while the managers keep it waiting.
+    private func withSwarm(_ view: LiveLab, _ running: [String]) async throws -> LiveLab? {
+        try await withThrowingTaskGroup(of: LiveLab?.self) { group in
+            group.addTask {
+                var view = view
+                await updateSwarm(&view, running)
+                return view
+            }
+            group.addTask {
+                var new = view
+                while new.machines.map(\.machine?.state) == view.machines.map(\.machine?.state) {
+                    try await Task.sleep(for: .seconds(2))
+                    try await update(&new)
+                }
+                return nil
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? nil
         }
     }
 

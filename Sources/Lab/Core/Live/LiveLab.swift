@@ -28,6 +28,8 @@ public struct LiveLab: Sendable, Equatable {
     static func current(_ tasks: [SwarmTask], now: Date = Date()) -> [SwarmTask] {
         tasks.filter { task in
             if ["running", "ready", "assigned", "accepted", "preparing"].contains(task.desiredState) { return true }
+            // The task of a job.
+            if task.isWanted { return true }
             guard let end = task.status.timestamp else { return false }
             return now.timeIntervalSince1970 - Double(end.nanoseconds) / 1e9 < 15
         }

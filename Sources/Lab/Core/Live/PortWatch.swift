@@ -11,6 +11,9 @@ public struct PortWatch: Sendable {
         public var duration: Duration?
         /// The first characters of the response, in which many test images name their container.
         public var text = ""
+
+        /// The status of an HTTP response, if it is 500 or more.
+        package var errorStatus: Int? { text.prefixMatch(of: #/HTTP/[\d.]+ (5\d\d)/#).flatMap { Int($0.1) } }
     }
 
     public let port: Int

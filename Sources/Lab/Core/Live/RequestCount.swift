@@ -28,7 +28,7 @@ struct RequestCount: Sendable, Equatable, CustomStringConvertible {
             let answer = await watch.ask(addresses[count.sent % addresses.count])
             guard !Task.isCancelled else { return count }
             count.sent += 1
-            if answer.duration == nil || answer.text.starts(with: #/HTTP/[\d.]+ 5\d\d/#) { count.failed += 1 }
+            if answer.duration == nil || answer.errorStatus != nil { count.failed += 1 }
             try? await Task.sleep(for: .milliseconds(200))
         }
     }

@@ -29,6 +29,24 @@ struct LabWatchTests {
         #expect(off.machines[1].node != nil)
     }
 
+    @Test(.timeLimit(.minutes(5))) func `a power failure is seen while a manager does not answer`() async throws {
+        let lab = LabFixture()
+        defer { lab.end() }
+        let file = "name: one\nmanagers: 2\n"
+        _ = try await lab.up(file)
+        let workspace = try lab.workspace(file)
+        lab.fleet.state.withLock { [fleet = lab.fleet] in
+            $0.beforeConnection = {
+                try? await fleet.kill("manager-2")
+                try await Task.sleep(for: .seconds(3600))
+            }
+        }
+        let (states, sink) = AsyncStream<LiveLab>.makeStream()
+        let watch = Task { try await LabWatch(workspace).run { sink.yield($0) } }
+        defer { watch.cancel() }
+        #expect(await states.contains { $0.machines[1].machine?.state == .stopped })
+    }
+
     @Test func `tasks that have failed are shown for a while`() {
         func task(_ id: String, desired: String, age: Double) -> SwarmTask {
             let end = Timestamp(nanoseconds: Int64((1000 - age) * 1e9))
@@ -37,7 +55,8 @@ struct LabWatchTests {
         let all = [
             task("new", desired: "shutdown", age: 3), task("old", desired: "shutdown", age: 60),
             task("kept", desired: "running", age: 60),
+            SwarmTask(id: "job", status: .init(timestamp: Timestamp(nanoseconds: 0), state: "running"), desiredState: "complete"),
         ]
-        #expect(LiveLab.current(all, now: Date(timeIntervalSince1970: 1000)).map(\.id) == ["new", "kept"])
+        #expect(LiveLab.current(all, now: Date(timeIntervalSince1970: 1000)).map(\.id) == ["new", "kept", "job"])
     }
 }

@@ -79,9 +79,14 @@ package struct ClassStart {
             }
             let isLight = if let known { plan.hosts[known].isLight } else { try await choosesLight(host) }
             let path = try await host.send(URL(filePath: plan.lab), warn: director.trainer.warn)
-            var exam = plan.exam
+            var (exam, sent) = (plan.exam, [plan.lab: path])
             for (index, section) in (plan.exam?.sections ?? []).enumerated() {
-                exam?.sections[index].lab = try await host.send(URL(filePath: section.lab), warn: director.trainer.warn)
+                let copy =
+                    if let copy = sent[section.lab] { copy } else {
+                        try await host.send(URL(filePath: section.lab), warn: director.trainer.warn)
+                    }
+                exam?.sections[index].lab = copy
+                sent[section.lab] = copy
             }
             if known == nil { plan.hosts.append(.init(name: name, lab: path, isLight: isLight)) }
             let index = known ?? plan.hosts.count - 1

@@ -223,6 +223,7 @@ steps:
       missing: {en: The managers still wait for worker-1., fr: Les managers attendent encore worker-1.}
     mistakes:
       - {on: manager-1, run: lab fault cut worker-1, says: still wait for worker-1}
+    afterwards: &ends {en: "`lab` ends this fault before the next exercise.", fr: "`lab` met fin à cette panne avant l'exercice suivant."}
 
   - name: heal the worker
     fault: {heal: worker-1}
@@ -235,6 +236,7 @@ steps:
 
   # ---- Programs
   - name: kill the engine of the worker
+    aliases: kill swarmd on the worker
     text:
       en: |
         # A program crashes
@@ -267,6 +269,7 @@ steps:
       - {on: worker-1, run: pkill dockerd, says: has not crashed}
 
   - name: let the engine of the worker hang
+    aliases: let swarmd hang on the worker
     text:
       en: |
         # A program hangs
@@ -291,6 +294,7 @@ steps:
     check: *worker-down
     mistakes:
       - {on: manager-1, run: lab fault pause worker-1, says: still wait for worker-1}
+    afterwards: *ends
 
   - name: the worker still answers requests
     proof: true
@@ -299,6 +303,7 @@ steps:
     timeout: 1m
 
   - name: let the engine continue
+    aliases: let swarmd continue
     fault: {heal: worker-1}
 
   - name: the worker is ready again

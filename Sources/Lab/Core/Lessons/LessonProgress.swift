@@ -24,7 +24,9 @@ public struct LessonProgress: Codable, Sendable, Equatable {
         if let former = stepNames, former != names {
             let marked = former.enumerated().filter { solved.contains($0.offset + 1) }
             let renamed = names.indices.filter { !former.contains(names[$0]) }
-            let places = marked.compactMap { index, name in names.firstIndex(of: name) ?? renamed.first { $0 == index } }
+            let places = marked.compactMap { index, name in
+                steps.firstIndex { $0.names.contains(name) } ?? renamed.first { $0 == index }
+            }
             solved = Set(places.map { $0 + 1 })
         }
         stepNames = names
@@ -36,7 +38,7 @@ extension Checkpoint.Progress {
     func adapted(to steps: [Step]) -> Self {
         guard step > 0, !steps.indices.contains(step - 1) || steps[step - 1].name != name else { return self }
         var position = self
-        position.step = steps.firstIndex { $0.name == name }.map { $0 + 1 } ?? min(step, steps.count)
+        position.step = steps.firstIndex { $0.names.contains(name) }.map { $0 + 1 } ?? min(step, steps.count)
         position.name = position.step > 0 ? steps[position.step - 1].name : ""
         return position
     }

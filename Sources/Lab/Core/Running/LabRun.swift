@@ -84,11 +84,11 @@ public struct LabRun: Sendable {
                         : "\nCheckpoints created by a run: \(others.joined(separator: ", "))"))
         }
         let steps = lab.topology.steps
-        let now = progress.step == 0 ? "" : progress.step <= steps.count ? steps[progress.step - 1].name : nil
-        guard try now == progress.name || isOnlyRenamed(progress) else {
+        let now = progress.step == 0 ? [""] : progress.step <= steps.count ? steps[progress.step - 1].names : []
+        guard try now.contains(progress.name) || isOnlyRenamed(progress) else {
             throw LabError(
                 "the lab file has changed: checkpoint \"\(name)\" was created after step \(progress.step), "
-                    + "\"\(progress.name)\", which " + (now.map { "is now \"\($0)\"" } ?? "no longer exists")
+                    + "\"\(progress.name)\", which " + (now.first.map { "is now \"\($0)\"" } ?? "no longer exists")
                     + "\nRewind without running steps: \(lab.command("rewind")) \(name). Run single steps: lab run --step PATTERN"
             )
         }
@@ -109,14 +109,14 @@ public struct LabRun: Sendable {
     /// Refuses a pattern that selects no step, before anything is created.
     private func checkSelection() throws {
         if let pattern = options.runner.variants {
-            let exercises = lab.topology.steps.filter { $0.exercise?.checks.isEmpty == false && $0.place != nil }.map(\.name)
-            guard exercises.contains(where: pattern.matches) else {
+            let exercises = lab.topology.steps.filter { $0.exercise?.checks.isEmpty == false && $0.place != nil }
+            guard exercises.flatMap(\.names).contains(where: pattern.matches) else {
                 throw LabError(
                     "--variants would try nothing in lab \"\(lab.name)\". Its exercises with a command and a check: "
-                        + (exercises.isEmpty ? "none" : exercises.joined(separator: ", ")))
+                        + (exercises.isEmpty ? "none" : exercises.map(\.name).joined(separator: ", ")))
             }
         }
-        guard let only = options.runner.only, !lab.topology.steps.contains(where: { only.matches($0.name) }) else { return }
+        guard let only = options.runner.only, !lab.topology.steps.flatMap(\.names).contains(where: only.matches) else { return }
         throw LabError(
             "no step of lab \"\(lab.name)\" matches /\(only.text)/. Its steps: "
                 + lab.topology.steps.map(\.name).joined(separator: ", "))

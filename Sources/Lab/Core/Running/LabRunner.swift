@@ -93,7 +93,7 @@ public struct LabRunner: Sendable {
                 skipReason = "the run timed out"
             } else if let skipReason {
                 result.verdict = .skipped(skipReason)
-            } else if let only = options.only, !only.matches(step.name) {
+            } else if !isSelected(step) {
                 result.verdict = .skipped("not selected")
             } else {
                 events(.stepStarted(number: number, of: steps.count, name: step.name))
@@ -152,6 +152,15 @@ public struct LabRunner: Sendable {
         return report
     }
 
+    private func isSelected(_ step: Step) -> Bool {
+        if let only = options.only { return step.names.contains(where: only.matches) }
+        // An exercise needs those before it, but a puzzle needs no other one.
+        guard options.variants != nil, let puzzle = step.puzzle else { return true }
+        return lab.topology.steps.contains { $0.puzzle == puzzle && $0.exercise != nil && triesVariants(of: $0) }
+    }
+
+    private func triesVariants(of step: Step) -> Bool { step.names.contains { options.variants?.matches($0) == true } }
+
     /// Runs a step, after the trials of its checks.
     ///
     /// - Returns: also the right solutions that the checks refuse, and the wrong ones that they accept.
@@ -165,7 +174,7 @@ public struct LabRunner: Sendable {
             defer { (runner, values) = (trials.start.runner, trials.start.values) }
             var flaw = try await trials.earlyTick()
             if flaw == nil, options.makesMistakes { misjudged += try await trials.refusedAlternatives() }
-            if flaw == nil, options.variants?.matches(step.name) == true { misjudged += try await trials.unlistedVariants() }
+            if flaw == nil, triesVariants(of: step) { misjudged += try await trials.unlistedVariants() }
             if flaw == nil, options.makesMistakes { flaw = try await trials.misjudgedMistake() }
             if let flaw {
                 let verdict = StepResult.Verdict.failed([flaw] + misjudged)

@@ -46,7 +46,7 @@ struct ExerciseReader {
     /// Returns the steps before a puzzle: its checks hold, `break` is done, and they hold no longer.
     func breakage(of step: Step) -> [Step] {
         guard let checks = step.exercise?.checks, reader.has("break") else { return [] }
-        let keys = LabKeys.step.filter { !(LabKeys.exercise + ["text", "files", "proof", "capture"]).contains($0) }
+        let keys = LabKeys.step.filter { !(LabKeys.exercise + ["text", "files", "proof", "capture", "aliases"]).contains($0) }
         let breaks = entries("break", "break", keys: keys).enumerated().map { index, entry in
             var part = steps.read(entry, number: index + 1)
             part.name = "\(step.name): break \(index + 1)"

@@ -19,7 +19,7 @@ enum LabKeys {
             "expect",
             "until",
             "repeat",
-            "capture", "onFailure", "timeout", "proof", "files", "text",
+            "capture", "onFailure", "timeout", "proof", "files", "text", "aliases",
         ] + exercise
     /// These need a text.
     static let exercise = [

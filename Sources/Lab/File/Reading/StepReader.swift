@@ -20,6 +20,7 @@ struct StepReader {
     func read(_ node: Node, number: Int, puzzle: Int) -> [Step] {
         guard let reader = MappingReader(node, what: "step \(number)", keys: LabKeys.step, findings: findings) else { return [] }
         var step = read(reader, number: number)
+        step.aliases = reader.strings("aliases") ?? []
         let exercises = ExerciseReader(steps: self, reader: reader)
         step.exercise = exercises.read(solution: step)
         let files = readFiles(reader, of: step)

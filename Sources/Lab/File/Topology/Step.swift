@@ -37,6 +37,8 @@ public struct Step: Sendable, Equatable {
     public enum OnFailure: String, Sendable, Equatable, CaseIterable { case stop, `continue` }
 
     public var name: String
+    /// The former names, which scripts and stored positions may still use.
+    public var aliases: [String] = []
     /// Line in the lab file, starting at 1.
     public var line: Int
     public var action: Action
@@ -76,6 +78,9 @@ public struct Step: Sendable, Equatable {
         self.onFailure = onFailure
         self.timeout = timeout
     }
+
+    /// The name and the aliases.
+    package var names: [String] { [name] + aliases }
 
     /// The machine or host that runs the step's command; nil for other actions.
     public var place: Place? {

@@ -195,6 +195,17 @@ import Testing
         #expect(continued.results.map(\.verdict).suffix(2) == [.passed, .passed], "only the name of a step has changed")
     }
 
+    @Test func `the former name of a changed step still selects it, and matches its checkpoint`() async throws {
+        let fixture = tutorialFixture()
+        defer { fixture.end() }
+        let former = "name: t\nmachines: {a: none}\nsteps: [{name: old, wait: 1ms}, {wait: 1ms}]"
+        _ = try await report(former, fixture, options: .init(runner: .init(createsCheckpoints: true)))
+        let changed = former.replacing("name: old, wait: 1ms", with: "name: new, aliases: old, wait: 2ms")
+        #expect(try await report(changed, fixture, options: .init(from: "step-2")).results.last?.verdict == .passed)
+        let selected = try await report(changed, fixture, options: .init(runner: .init(only: Pattern("^old$"))))
+        #expect(selected.results.map(\.verdict) == [.passed, .skipped("not selected")])
+    }
+
     @Test func `a pattern that selects no step is refused before anything is created`() async throws {
         let fixture = tutorialFixture()
         defer { fixture.end() }

@@ -9,6 +9,8 @@ struct GoalCheck {
         var message: LocalizedText
         /// True if the manager could not be asked, so that nothing is known about the goal.
         var isObstacle = false
+        /// True if only tasks that start are missing.
+        var isPending = false
     }
 
     let lab: Workspace
@@ -21,12 +23,12 @@ struct GoalCheck {
             return .init(message: message, isObstacle: true)
         }
         do {
-            let message =
-                switch goal.subject {
-                case .service(let service): try await difference(from: service)
-                case .node(let node): try await difference(from: node, machines)
-                }
-            return message.map { .init(message: $0) }
+            switch goal.subject {
+            case .service(let service):
+                let pending = [LessonMessage.starting(service.name), LessonMessage.updating(service.name, isPaused: false)]
+                return try await difference(from: service).map { .init(message: $0, isPending: pending.contains($0)) }
+            case .node(let node): return try await difference(from: node, machines).map { .init(message: $0) }
+            }
         } catch {
             try Task.checkCancellation()
             return .init(message: await explain(error, machines), isObstacle: true)
@@ -170,9 +172,12 @@ struct GoalCheck {
         return LessonMessage.replicas(of: name, replicas, not: count)
     }
 
-    /// Leaves out a task that has ended with its machine, as in an undo. Its successor would have to outlive it, as in a crash loop.
+    /// Leaves out a task that has ended with its machine or its engine, or was killed. Its successor would have to outlive it, as in a
+    /// crash loop.
     private static func withoutRestarts(_ tasks: [SwarmTask]) -> [SwarmTask] {
-        let ended = tasks.filter { $0.status.container?.exitCode == 255 }
+        let ended = tasks.filter {
+            $0.status.state == "complete" || $0.hasEnded && [137, 255].contains($0.status.container?.exitCode)
+        }
         return tasks.filter { task in
             let isSameReplica = { (other: SwarmTask) in
                 other.slot == task.slot && (task.slot ?? 0 > 0 || other.nodeID == task.nodeID)
@@ -207,6 +212,7 @@ struct GoalCheck {
         guard let task = blocked ?? own.first(where: { $0.id == status.failedTask && !status.isOnProbation }) else {
             return update.hasSuffix("paused") ? LessonMessage.updating(name, isPaused: true) : LessonMessage.starting(name)
         }
+        if task.status.state == "complete" { return LessonMessage.ended(name, running: status.running, of: status.wanted) }
         return LessonMessage.failing(
             name, running: status.running, of: status.wanted, error: task.status.error ?? task.status.state)
     }

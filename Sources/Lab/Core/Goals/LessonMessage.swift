@@ -194,6 +194,12 @@ enum LessonMessage {
         .init(en: "The tasks of `\(name)` are starting.", fr: "Les tâches de `\(name)` démarrent.")
     }
 
+    static func ended(_ name: String, running: Int, of wanted: Int) -> LocalizedText {
+        .init(
+            en: "`\(name)` has \(running) of \(wanted) tasks. The program of one has ended.",
+            fr: "`\(name)` a \(running) tâche\(running > 1 ? "s" : "") sur \(wanted). Le programme d'une tâche s'est terminé.")
+    }
+
     static func failing(_ name: String, running: Int, of wanted: Int, error: String) -> LocalizedText {
         .init(
             en: "`\(name)` has \(running) of \(wanted) tasks. The last error: \(code(error))",

@@ -178,8 +178,7 @@ public actor LessonGuide {
                     if !goesOn || isShown || exercise.afterwards != nil { try await celebrate() }
                     return
                 }
-                // Checks must not keep slow machines busy.
-                pause = min(max(.seconds(1), (SuspendingClock.now - start) * 3), .seconds(lab.topology.isLight ? 3 : 20))
+                pause = max(.seconds(1), runner.pause(afterChecks: .now - start))
             }
             goesOn = isSkipped
             switch await nextCommand(within: pause) {

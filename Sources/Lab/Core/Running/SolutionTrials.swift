@@ -16,6 +16,9 @@ struct SolutionTrials {
     /// The message at the start of the exercise.
     private var firstMessage: LocalizedText?
 
+    /// The time for which a variant may still succeed while its tasks start. Docker's first health check runs after 30 seconds.
+    private static let longestStart = Duration.seconds(45)
+
     private var runner: StepRunner { start.runner }
     private var lab: Workspace { runner.lab }
 
@@ -114,8 +117,10 @@ struct SolutionTrials {
     ///
     /// - Throws: ``StepError`` if a variant cannot be judged, or `CancellationError`.
     mutating func unlistedVariants() async throws -> [Mismatch] {
+        // Nobody can type on a machine that the lesson has switched off.
+        let stopped = ((try? await lab.machines()) ?? []).filter { $0.state == .stopped }.map { Step.Place.machine($0.name) }
         let variants = SolutionVariant.all(of: solution, machines: lab.topology.machines.map(\.name))
-            .filter { !exercise.acceptedVariants.contains($0.name) }
+            .filter { !exercise.acceptedVariants.contains($0.name) && !stopped.contains($0.place) }
         guard !variants.isEmpty else {
             lab.events(.note("The solution of \"\(solution.name)\" has no variant to try"))
             return []
@@ -153,17 +158,23 @@ struct SolutionTrials {
     /// Returns the message that a learner gets for a variant; nil for "Done".
     private mutating func refusal(of variant: SolutionVariant, _ pace: Pace) async throws -> String? {
         let limit = pace.duration * 1.5 + .seconds(5)
-        let step = Step(
+        var step = Step(
             name: variant.name, line: solution.line, action: .run(variant.command, on: variant.place), input: solution.input,
             until: solution.until.map { Until(within: limit, every: $0.every) }, timeout: limit)
         try await save(before: step)
-        let result = try await run(step)
+        let result = try await runAndTrim(&step)
         if case .error(let reason) = result.verdict {
             throw StepError(description: "the variant \"\(variant.name)\" could not run: \(reason)")
         }
         let isRejected = result.hasFailed && result.duration < limit
         let hasNoEffect = isRejected ? await start.isUnchanged(byFailed: step) : false
-        let (unmet, _) = try await watch(within: hasNoEffect ? .zero : limit, calm: pace.calm * 1.5 + .seconds(3))
+        // A new task has to run for five seconds, in which nothing changes.
+        let calm = pace.calm * 1.5 + .seconds(6)
+        var (unmet, _) = try await watch(within: hasNoEffect ? .zero : limit, calm: calm)
+        if !hasNoEffect, unmet?.isPending == true {
+            _ = try await poll(within: Self.longestStart) { $0?.isPending == true ? $0?.reason : nil }
+            (unmet, _) = try await watch(within: calm, calm: calm)
+        }
         let message = if let unmet { await messages(of: unmet)[0] } else { String?.none }
         if unmet == nil || !hasNoEffect { try await restore(after: step) }
         return message
@@ -212,6 +223,19 @@ struct SolutionTrials {
     private func run(_ step: Step) async throws -> StepResult {
         var values = start.values
         return try await runner.run(step, number: start.number, values: &values)
+    }
+
+    /// Runs a step. If its first line has ended it, removes the other lines, because they need not be taken back.
+    private func runAndTrim(_ step: inout Step) async throws -> StepResult {
+        guard step.until == nil, case .run(let text, let place) = step.action, let line = CommandOutline(text).firstLine else {
+            return try await run(step)
+        }
+        let mark = "lab-second-line"
+        var marked = step
+        marked.action = .run("\(line)\necho \(mark)\(text[line.endIndex...])", on: place)
+        let result = try await run(marked)
+        if result.hasFailed, !result.output.contains(mark) { step.action = .run(String(line), on: place) }
+        return result
     }
 
     private func isDone() async throws -> Bool { try await poll(within: .zero) == nil }

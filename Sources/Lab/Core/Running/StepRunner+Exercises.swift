@@ -25,13 +25,18 @@ extension StepRunner {
         complaint: (UnmetCheck?) async -> Mismatch? = { $0?.reason }
     ) async throws -> Mismatch? {
         let deadline = SuspendingClock.now + limit
+        var began = SuspendingClock.now
         while let reason = await complaint(try await obstacleToDone(checks, number: number, values: &values)) {
             guard SuspendingClock.now < deadline, !isOver else { return reason }
             events(.stepRetrying(number: number, reason))
-            try await Task.sleep(for: .milliseconds(500))
+            try await Task.sleep(for: max(.milliseconds(500), min(pause(afterChecks: .now - began), deadline - .now)))
+            began = .now
         }
         return nil
     }
+
+    /// Returns the time that machines get for their own work. Without it, checks can keep a slow machine from starting a task.
+    func pause(afterChecks duration: Duration) -> Duration { min(duration * 3, .seconds(lab.topology.isLight ? 3 : 20)) }
 
     /// Returns nil if all checks hold twice in a row, as "Done" requires.
     ///
@@ -70,7 +75,7 @@ extension StepRunner {
         return difference.map {
             UnmetCheck(
                 reason: Mismatch(expected: "\(check.probe.name) to hold", actual: "it says: \($0.message["en"])"),
-                message: $0.isObstacle ? $0.message : check.missing ?? $0.message)
+                message: $0.isObstacle ? $0.message : check.missing ?? $0.message, isPending: $0.isPending)
         }
     }
 

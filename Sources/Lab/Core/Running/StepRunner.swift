@@ -47,6 +47,7 @@ struct StepRunner: Sendable {
         var last = Attempt()
         while true {
             tries += 1
+            let began = clock.now
             let (attempt, captured) = try await tryOnce(step, number, values, before: last)
             last = attempt
             let holds = attempt.mismatches.isEmpty && attempt.error == nil
@@ -56,7 +57,9 @@ struct StepRunner: Sendable {
                 let reason =
                     attempt.mismatches.first ?? Mismatch(expected: "the step to run", actual: attempt.error ?? "it did not")
                 events(.stepRetrying(number: number, reason))
-                try await Task.sleep(for: min(until.every, max(retryDeadline - clock.now, .milliseconds(1))))
+                var interval = until.every
+                if case .examine = step.action { interval = max(interval, pause(afterChecks: clock.now - began)) }
+                try await Task.sleep(for: min(interval, max(retryDeadline - clock.now, .milliseconds(1))))
                 continue
             }
             var result = StepResult(

@@ -36,6 +36,15 @@ package struct CommandOutline {
     /// True for a single command.
     package var isSimple: Bool { commands.count == 1 && !hasLoopOrCondition }
 
+    /// The first command, if it fills the first line and others follow it.
+    package var firstLine: Substring? {
+        guard commands.count > 1, !hasDocument(0), let first = commands[0].first, let last = commands[0].last,
+            !commands[0].contains("|"), first != "{"
+        else { return nil }
+        let line = first.base.prefix { $0 != "\n" }
+        return first.startIndex == line.startIndex && last.endIndex == line.endIndex ? line : nil
+    }
+
     /// True if the script has the same effect on all managers.
     var isSwarmWide: Bool { !hasLoopOrCondition && commands.allSatisfy { Self.isDocker($0[...], for: Self.swarmObjects) } }
 

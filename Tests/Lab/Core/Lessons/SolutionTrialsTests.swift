@@ -80,6 +80,28 @@ import Testing
         #expect(TopologyReader.read(file).diagnostics.contains { $0.message.contains(message) })
     }
 
+    @Test func `the search of one puzzle leaves the others out`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        let puzzle = "text: x, break: {on: a, run: remove one}, on: a, run: create one, check: {on: a, run: list one, missing: m}"
+        var lab = try lesson.lab.workspace(
+            "name: t\nmachines: {a: none}\nsteps: [{on: a, run: create one}, {name: p, \(puzzle)}, {name: q, \(puzzle)}]")
+        lab.topology.isLight = true
+        _ = try await LabUp(lab).run()
+        var options = LabRunner.Options()
+        options.variants = try Pattern("^q$")
+        let passed = try await LabRunner(lab, options: options).run().results.filter { $0.verdict == .passed }
+        #expect(passed.map(\.name) == ["create one", "q: healthy", "q: break 1", "q: broken", "q"])
+    }
+
+    @Test(arguments: [
+        ("a 1\nb", "a 1"), ("a 1", nil), ("a &&\nb", nil), ("a; b\nc", nil), ("a \\\n 1\nb", nil), ("a |\nb", nil),
+        ("a <<E\nE\nb", nil), ("a '1\n2'\nb", nil), ("if a\nthen\nb\nc\nfi", nil),
+    ])
+    func `only a whole command counts as the first line`(script: String, line: String?) {
+        #expect(CommandOutline(script).firstLine.map(String.init) == line)
+    }
+
     @Test func `a search that would try nothing is refused`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }

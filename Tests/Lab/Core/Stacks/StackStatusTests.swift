@@ -36,18 +36,23 @@ struct StackStatusTests {
                 == "1 of its tasks failed before, the last with: task: non-zero exit (1)")
     }
 
-    @Test(arguments: [([255], true), ([255, 255], false), ([1], false)])
-    func `a lesson does not take the restart of a machine for a crash loop`(exits: [Int], isDone: Bool) {
+    @Test(arguments: [([255], true), ([137], true), ([0], true), ([255, 255], false), ([0, 137], false), ([1], false)])
+    func `a lesson does not take one restart or kill for a crash loop`(exits: [Int], isDone: Bool) {
         var running = task("running")
         running.status.timestamp = Timestamp(nanoseconds: 100_000_000_000)
         let ended = exits.enumerated().map { index, status in
-            var ended = task("failed", desired: "shutdown", error: "exit \(index)", exit: status)
+            var ended = task(status == 0 ? "complete" : "failed", desired: "shutdown", error: "exit \(index)", exit: status)
             (ended.createdAt, ended.status.timestamp) = (Timestamp(nanoseconds: 0), Timestamp(nanoseconds: 40_000_000_000))
             return ended
         }
         let message = GoalCheck.difference(
             of: ended + [running], of: service(), from: .init(name: "web"), now: Date(timeIntervalSince1970: 110))
         #expect((message == nil) == isDone)
+    }
+
+    @Test func `a lesson does not call the end of a program an error`() {
+        let message = GoalCheck.difference(of: [task("complete", desired: "shutdown")], of: service(), from: .init(name: "web"))
+        #expect(message == LessonMessage.ended("web", running: 0, of: 1))
     }
 
     @Test func `failures long ago do not end the wait for a service that runs`() {

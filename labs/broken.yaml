@@ -66,6 +66,13 @@ x-symptoms:
     fr: |
       # De temps en temps
       Des clients disent que la boutique ne fonctionne que de temps en temps.
+  - &many
+    en: |
+      # Complaints
+      Many customers get an error, or no answer at all.
+    fr: |
+      # Des plaintes
+      Beaucoup de clients reçoivent une erreur, ou aucune réponse.
   - &none
     en: |
       # Closed
@@ -190,7 +197,7 @@ steps:
       - on: manager-1
         run: printf '%s\n' '*filter' '-I INPUT -p udp --dport 4789 -j DROP' COMMIT | ssh ${worker} 'sudo mkdir -p /etc/iptables && sudo tee /etc/iptables/rules.v4'
       - *firewall
-    text: *some
+    text: *many
     hint: *hints
     check: *healthy
     on: manager-1
@@ -200,6 +207,8 @@ steps:
     alternatives:
       - run: ssh ${worker} 'sudo systemctl disable firewall && sudo iptables -I INPUT -p udp --dport 4789 -j ACCEPT'
         undo: ssh ${worker} 'sudo systemctl enable firewall && sudo iptables -D INPUT -p udp --dport 4789 -j ACCEPT'
+    accepts:
+      - on manager-2
     mistakes:
       - run: docker node update --availability drain ${worker}
         says: five working nodes
@@ -212,13 +221,13 @@ steps:
         **The cause.** The firewall of `${worker}` dropped UDP port 4789, which carries the overlay networks.
         The unit `firewall` loads that rule from `/etc/iptables/rules.v4` at each start.
 
-        **The shortest way.** All nodes and tasks look well, but requests that cross one node fail: `sudo iptables -S INPUT` there.
+        **The shortest way.** All nodes and tasks look well, but requests between nodes fail: compare `sudo iptables -S INPUT`.
       fr: |
         **La cause.** Le pare-feu de `${worker}` bloquait le port UDP 4789, qui transporte les réseaux overlay.
         L'unité `firewall` charge cette règle depuis `/etc/iptables/rules.v4` à chaque démarrage.
 
-        **Le plus court chemin.** Tous les nœuds et toutes les tâches semblent en ordre, mais les requêtes qui traversent un nœud échouent :
-        `sudo iptables -S INPUT` sur celui-ci.
+        **Le plus court chemin.** Tous les nœuds et toutes les tâches semblent en ordre, mais les requêtes entre nœuds échouent :
+        comparez `sudo iptables -S INPUT`.
 
   # moby/moby#38315
   - name: an unknown image
@@ -335,6 +344,8 @@ steps:
     alternatives:
       - run: ssh ${worker} 'sudo sed -i s/1280/1500/ /etc/systemd/network/*/mtu.conf && sudo ip link set eth0 mtu 1500'
         undo: ssh ${worker} 'sudo sed -i s/1500/1280/ /etc/systemd/network/*/mtu.conf && sudo systemctl restart card && sudo ip link set eth0 mtu 1280 && sleep 2'
+    accepts:
+      - on manager-2
     mistakes:
       - run: docker service update --detach --force web
         says: gets its whole answer
@@ -395,6 +406,8 @@ steps:
     alternatives:
       - run: ssh ${worker} 'sudo mv /etc/iptables/rules.v4 . && sudo iptables -D OUTPUT -p tcp --dport 2377 -j DROP'
         undo: ssh ${worker} 'sudo mv rules.v4 /etc/iptables && sudo systemctl restart firewall' && until docker node ls | grep Down; do sleep 1; done
+    accepts:
+      - on manager-2
     mistakes:
       - run: docker node update --availability active ${worker}
         says: five working nodes
@@ -498,6 +511,9 @@ steps:
           ssh worker-2 docker swarm leave
           docker node rm --force worker-2
           ssh worker-2 docker swarm join --data-path-addr docker0 --token $(docker swarm join-token --quiet worker) ${machine.manager-1.ip}:2377
+    accepts:
+      - without --force
+      - on manager-2
     mistakes:
       - run: docker node update --availability drain worker-2
         says: five working nodes
@@ -606,6 +622,8 @@ steps:
     alternatives:
       - run: docker service update --detach --reserve-memory 0 web
         undo: docker service update --detach --reserve-memory 64T web
+    accepts:
+      - 65M for 64M
     mistakes:
       - run: docker service scale --detach web=1
         says: its number of tasks
@@ -635,6 +653,9 @@ steps:
     alternatives:
       - run: ssh ${worker} 'sudo sed -i s/0/1/ /etc/sysctl.d/90-hardening.conf && sudo sysctl --load /etc/sysctl.d/90-hardening.conf'
         undo: ssh ${worker} 'sudo sed -i s/1/0/ /etc/sysctl.d/90-hardening.conf && sudo sysctl --load /etc/sysctl.d/90-hardening.conf'
+    accepts:
+      - net.ipv4.ip_forward=2 for net.ipv4.ip_forward=1
+      - on manager-2
     mistakes:
       - run: ssh ${worker} sudo iptables -I INPUT -p tcp --dport 8080 -j ACCEPT
         says: gets its whole answer
@@ -783,6 +804,8 @@ steps:
     alternatives:
       - run: ssh manager-3 docker swarm unlock <<<"$(ssh manager-2 docker swarm unlock-key --quiet)"
         undo: ssh manager-3 sudo systemctl restart docker && until docker node ls | grep Unreachable; do sleep 1; done
+    accepts:
+      - on manager-2
     mistakes:
       - run: docker swarm unlock-key --quiet | docker swarm unlock
         says: five working nodes

@@ -174,10 +174,12 @@ steps:
     expect:
       output: {contains: Configuring swarm...}
     check:
-      on: node1
-      run: docker ps --format '{{.Names}}'
-      expect: {stdout: {pattern: '^swarm-agent$'}}
-      missing: {en: node1 has not registered with Consul yet., fr: node1 ne s'est pas encore inscrit dans Consul.}
+      - on: node1
+        run: docker ps --format '{{.Names}}'
+        expect: {stdout: {pattern: '^swarm-agent$'}}
+        missing: &node1-unknown {en: node1 has not registered with Consul yet., fr: node1 ne s'est pas encore inscrit dans Consul.}
+      - expect: {http: {url: 'http://${machine.consul.ip}:8500/v1/kv/?keys', contains: '${machine.node1.ip}:2376', timeout: 5s}}
+        missing: *node1-unknown
     alternatives:
       - run: docker-machine create --swarm --swarm-discovery=consul://${machine.consul.ip}:8500 --engine-label disk=ssd -d virtualbox node1
         undo: docker-machine rm -y node1
@@ -199,10 +201,12 @@ steps:
     expect:
       output: {contains: Configuring swarm...}
     check:
-      on: node2
-      run: docker ps --format '{{.Names}}'
-      expect: {stdout: {pattern: '^swarm-agent$'}}
-      missing: {en: node2 has not registered with Consul yet., fr: node2 ne s'est pas encore inscrit dans Consul.}
+      - on: node2
+        run: docker ps --format '{{.Names}}'
+        expect: {stdout: {pattern: '^swarm-agent$'}}
+        missing: &node2-unknown {en: node2 has not registered with Consul yet., fr: node2 ne s'est pas encore inscrit dans Consul.}
+      - expect: {http: {url: 'http://${machine.consul.ip}:8500/v1/kv/?keys', contains: '${machine.node2.ip}:2376', timeout: 5s}}
+        missing: *node2-unknown
     alternatives:
       - run: docker-machine create --swarm --swarm-discovery=consul://${machine.consul.ip}:8500 --engine-label disk=ssd -d virtualbox node2
         undo: docker-machine rm -y node2
@@ -348,12 +352,25 @@ steps:
     expect:
       stdout: {contains: node1/there}
     check:
-      on: node1
-      run: docker ps -a --format '{{.Names}}'
-      expect: {stdout: {pattern: '^there$'}}
-      missing: {en: There is no container `there` on node1 yet., fr: Il n'y a pas encore de conteneur `there` sur node1.}
+      - on: node1
+        run: docker container inspect there
+        missing: {en: There is no container `there` on node1 yet., fr: Il n'y a pas encore de conteneur `there` sur node1.}
+      - on: node1
+        run: docker container inspect --format '{{index .Config.Labels "com.docker.swarm.constraints"}}' there
+        expect: {stdout: {contains: node}}
+        missing:
+          en: "`there` has no constraint, so it is on node1 only by chance. Remove it with `docker rm there`."
+          fr: "`there` n'a pas de contrainte, il n'est donc sur node1 que par hasard. Supprimez-le avec `docker rm there`."
+      - on: node1
+        run: docker container inspect --format '{{.State.Status}} {{.State.ExitCode}}' there
+        expect: {stdout: exited 0}
+        missing: {en: The command of `there` has not succeeded., fr: La commande de `there` n'a pas réussi.}
+    accepts:
+      - without -a
+      - without command 2
     mistakes:
       - {run: "docker run --name there -e constraint:node==node2 busybox hostname", says: on node1, undo: docker rm there}
+      - {on: node1, run: docker run --name there busybox hostname, says: only by chance, undo: docker rm there && sleep 2}
 
   # ---- A firewall
   - name: node2 closes the engine's port

@@ -200,11 +200,13 @@ steps:
     text:
       en: |
         # A new password
-        The shop now reads the secret `password-1` from `/run/secrets/password`. That password is too short, but a secret cannot be changed.
+        A **secret** is like a config, but only its tasks can read it. The shop now reads the secret `password-1` from
+        `/run/secrets/password`. That password is too short, but a secret cannot be changed.
 
         Create `password-2` from `new-password.txt`, let the shop find it in the same place, and remove the old secret.
       fr: |
         # Un nouveau mot de passe
+        Un **secret** ressemble à une config, mais seules ses tâches peuvent le lire.
         La boutique lit maintenant le secret `password-1` dans `/run/secrets/password`. Ce mot de passe est trop court, mais un secret ne
         se modifie pas.
 

@@ -218,8 +218,8 @@ steps:
         says: with two attempts
         undo: sed -i /mailer/d shop.yml && docker service rm shop_mailer
     afterwards:
-      en: "`docker service ps shop_mailer` soon shows three failed tasks, and then no more. Without `window`, the count never starts again."
-      fr: "`docker service ps shop_mailer` montre bientôt trois tâches en échec, puis plus rien. Sans `window`, le compte ne repart jamais de zéro."
+      en: "`docker service ps shop_mailer` soon shows three failed tasks, and then no more. All restarts count, unless the key `window` limits them to a recent period."
+      fr: "`docker service ps shop_mailer` montre bientôt trois tâches en échec, puis plus rien. Toutes les relances comptent, sauf si la clé `window` les limite à une période récente."
 
   - name: the mailer has had three tasks
     proof: true

@@ -52,10 +52,10 @@ steps:
 
         ${run}
       fr: |
-        # Une commande
+        # Une commande client
         Le service `orders` fait tourner Valkey, une base de données comme Redis. Il a un volume, et le swarm le relance après un plantage.
 
-        Ajoutez une commande à la liste `orders`. La réponse, la longueur de la liste, est la confirmation sur laquelle compte une boutique.
+        Ajoutez une commande client à la liste `orders`. La réponse, la longueur de la liste, est la confirmation sur laquelle compte une boutique.
 
         ${run}
     on: manager-1
@@ -145,13 +145,13 @@ steps:
         ![An order goes from Valkey's memory through that of Linux to the disk](diagrams/durability.svg)
 
         With the option `--appendonly yes`, `valkey-server` adds each change to a file. With `--appendfsync always`, it also waits for the
-        disk before it confirms. Give the service `orders` both options.
+        disk before it confirms. Let the service `orders` run the command `valkey-server` with both options.
       fr: |
         # Écrire d'abord, confirmer ensuite
         ![Une commande passe de la mémoire de Valkey au disque par celle de Linux](diagrams/durability.svg)
 
         Avec l'option `--appendonly yes`, `valkey-server` ajoute chaque changement à un fichier. Avec `--appendfsync always`, il attend
-        aussi le disque avant de confirmer. Donnez ces deux options au service `orders`.
+        aussi le disque avant de confirmer. Faites exécuter `valkey-server` avec ces deux options par le service `orders`.
     hint:
       en: ["`docker service update --args` replaces the command.", "Its value is one text in quotes, which begins with `valkey-server`."]
       fr: ["`docker service update --args` remplace la commande.", "Sa valeur est un seul texte entre guillemets, qui commence par `valkey-server`."]

@@ -190,8 +190,8 @@ steps:
       - on: manager-1
         run: curl -sm 5 127.0.0.1:5000/v2/myshop/tags/list | grep '"1"' || docker image ls --format '{{.Repository}}' | grep ':5000/myshop$'
         missing:
-          en: The registry has no `myshop`, and no image has that name behind the address of the registry yet.
-          fr: Le registre n'a pas de `myshop`, et aucune image ne porte encore ce nom précédé de l'adresse du registre.
+          en: The registry has no `myshop`. To be pushed there, the image needs a name that begins with the registry's address.
+          fr: Le registre n'a pas de `myshop`. Pour y être poussée, l'image doit porter un nom qui commence par l'adresse du registre.
       - on: manager-1
         run: curl -sm 5 127.0.0.1:5000/v2/myshop/tags/list | grep '"1"' || docker image ls --format '{{.Repository}}:{{.Tag}}' | grep ':5000/myshop:1$'
         missing: {en: "The address is right, but the tag is not `1`.", fr: "L'adresse est la bonne, mais le tag n'est pas `1`."}

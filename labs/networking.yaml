@@ -220,12 +220,14 @@ steps:
     text:
       en: |
         # A new firewall
-        `worker-1` has got a firewall. All nodes are `Ready`, and port 8080 of `worker-1` answers. That of `manager-1` does not.
+        `worker-1` has a new firewall, made with `iptables`. All nodes are `Ready`, and port 8080 of `worker-1` answers.
+        That of `manager-1` does not.
 
         Open what the swarm needs, and keep the firewall.
       fr: |
         # Un nouveau pare-feu
-        `worker-1` a reçu un pare-feu. Tous les nœuds sont `Ready`, et le port 8080 de `worker-1` répond. Celui de `manager-1`, non.
+        `worker-1` a reçu un pare-feu, réglé avec `iptables`.
+        Tous les nœuds sont `Ready`, et le port 8080 de `worker-1` répond. Celui de `manager-1`, non.
 
         Ouvrez ce dont le swarm a besoin, et gardez le pare-feu.
     hint:

@@ -163,10 +163,10 @@ steps:
     text:
       en: |
         # A question
-        `worker-1` needs a repair, so you will **drain** it. What will happen to `db`?
+        `worker-1` needs a repair, so you will **drain** it, which takes it out of service. What will happen to `db`?
       fr: |
         # Une question
-        `worker-1` doit être réparé : vous allez le vider (**drain**). Que va devenir `db` ?
+        `worker-1` doit être réparé : vous allez le vider (**drain**), ce qui le met hors service. Que va devenir `db` ?
     answers:
       - text: {en: It moves to another node., fr: Il part sur un autre nœud.}
         why: {en: "No. Which other node has an SSD?", fr: "Non. Quel autre nœud a un SSD ?"}

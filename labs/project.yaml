@@ -16,10 +16,10 @@ lesson:
   restartable: true
   goals:
     en: |
-      The stack in `shop.yml` runs, and that is all that can be said for it. `lab try --survive` has updated it, crashed it and cut its
+      The stack in `shop.yml` can run, and that is all that can be said for it. `lab try --survive` has updated it, crashed it and cut its
       power. Each exercise quotes a trial that it has failed. Mend the file, and deploy it as the stack `shop`.
     fr: |
-      La stack de `shop.yml` tourne, et c'est tout ce qu'on peut dire en sa faveur. `lab try --survive` l'a mise à jour, fait planter et
+      La stack de `shop.yml` peut tourner, et c'est tout ce qu'on peut dire en sa faveur. `lab try --survive` l'a mise à jour, fait planter et
       privée de courant. Chaque exercice cite une épreuve qu'elle a manquée. Corrigez le fichier, et déployez-le sous le nom de stack `shop`.
   summary:
     en: |
@@ -79,7 +79,7 @@ steps:
       - on: manager-1
         run: &file jq -e "$(cat)" <(docker compose -f shop.yml config --format json)
         input: .services.web.deploy.restart_policy | .condition != "none" and (.max_attempts // 0) == 0
-        missing: {en: "With `shop.yml`, the swarm would give `web` up.", fr: "Avec `shop.yml`, le swarm finirait par abandonner `web`."}
+        missing: {en: "With `shop.yml`, the swarm would give up on `web`.", fr: "Avec `shop.yml`, le swarm finirait par abandonner `web`."}
       - {service: shop_web, specOnly: true}
       - on: manager-1
         run: docker service inspect --format '{{json .Spec.TaskTemplate.RestartPolicy}}' shop_web
@@ -90,7 +90,7 @@ steps:
     alternatives:
       - run: "sed -i 's/condition: none/condition: on-failure, delay: 1s/' shop.yml && docker stack deploy -c shop.yml shop"
     mistakes:
-      - {run: "sed -i 's/condition: none/max_attempts: 3/' shop.yml", says: would give `web` up}
+      - {run: "sed -i 's/condition: none/max_attempts: 3/' shop.yml", says: would give up on `web`}
 
   - name: a crash of db
     text:
@@ -133,12 +133,12 @@ steps:
     text:
       en: |
         # The volume stayed behind
-        In the trial `drain`, `db` moved to another node, and began there with an empty volume. It should wait for its node instead. That
-        node has the label `storage=ssd`.
+        In the trial `drain`, `db` moved to another node, and began there with an empty volume. It should wait for its node instead.
+        The shop has no orders yet, so this is the time to choose that node: the one with the label `storage=ssd`.
       fr: |
         # Le volume est resté sur place
         Dans l'épreuve `drain`, `db` est parti sur un autre nœud, et y a démarré avec un volume vide. Il devrait plutôt attendre son nœud.
-        Celui-ci porte l'étiquette `storage=ssd`.
+        La boutique n'a encore rien vendu, c'est donc le moment de choisir ce nœud : celui qui porte l'étiquette `storage=ssd`.
     hint:
       en: ["See the lessons “Placement” and “Data, configs and secrets”.", "Under `deploy`, `placement` has a list `constraints`."]
       fr: ["Voyez les leçons « Le placement » et « Données, configs et secrets ».", "Sous `deploy`, `placement` contient une liste `constraints`."]
@@ -168,12 +168,13 @@ steps:
     text:
       en: |
         # Broken until you act
-        In the trial `release`, each service got a broken version, and kept it. That of `db` did not start. That of `web` started, but never
-        answered. Let the swarm take both back by itself.
+        In the trial `release`, each service got a broken version, and kept it. The new `db` did not start. The new `web` started, but never
+        answered. Let the swarm take both back by itself. In a stack file, the options `--health-…` go under the key `healthcheck`.
       fr: |
         # En panne jusqu'à votre retour
         Dans l'épreuve `release`, chaque service a reçu une version défectueuse, et l'a gardée. Celle de `db` ne démarrait pas. Celle de
         `web` démarrait, mais ne répondait jamais. Faites en sorte que le swarm les retire toutes deux de lui-même.
+        Dans un fichier de stack, les options `--health-…` se placent sous la clé `healthcheck`.
     hint:
       en: ["See the lesson “Updates and rollbacks”.", "`healthcheck` is beside `image`, and has the keys `test` and `interval`. The shop has `wget`."]
       fr: ["Voyez la leçon « Mises à jour et retours en arrière ».", "`healthcheck` se place au niveau de `image`, avec les clés `test` et `interval`. La boutique a `wget`."]
@@ -224,7 +225,7 @@ steps:
         So far, `lab` has only read your settings. Now let it try them, on a swarm of their own. This takes a quarter of an hour:
 
         ```bash on=host
-        docker-machine ssh manager-1 cat shop.yml >shop.yml && lab try shop.yml --survive --no-advice
+        cd "$(mktemp -d)" && docker-machine ssh manager-1 cat shop.yml >shop.yml && lab try shop.yml --survive --no-advice
         ```
 
         You are done when no trial fails. On light machines, two get a `?`, because only virtual ones can lose data in a power failure.
@@ -236,7 +237,7 @@ steps:
         Jusqu'ici, `lab` n'a fait que lire vos réglages. Laissez-le maintenant les éprouver, sur un swarm à part. Cela prend un quart d'heure :
 
         ```bash on=host
-        docker-machine ssh manager-1 cat shop.yml >shop.yml && lab try shop.yml --survive --no-advice
+        cd "$(mktemp -d)" && docker-machine ssh manager-1 cat shop.yml >shop.yml && lab try shop.yml --survive --no-advice
         ```
 
         Vous avez terminé quand aucune épreuve n'échoue. Sur des machines légères, deux reçoivent un `?`, car seules les machines virtuelles

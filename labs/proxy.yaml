@@ -16,10 +16,10 @@ lesson:
   goals:
     en: |
       * Let one service take all requests, and encrypt them.
-      * Replace a certificate while the shop is open.
+      * Replace a certificate without building a new image.
     fr: |
       * Faire recevoir et chiffrer toutes les requêtes par un seul service.
-      * Remplacer un certificat sans fermer la boutique.
+      * Remplacer un certificat sans construire de nouvelle image.
   summary:
     en: |
       * Only the **proxy** publishes ports. It reaches the other services by their names.

@@ -12,6 +12,7 @@ lesson:
   order: 240
   level: advanced
   duration: 30m
+  restartable: true
   goals:
     en: |
       * Make a backup of a swarm, and restore it.
@@ -82,14 +83,16 @@ steps:
           fr: "`manager-3` n'a pas de `swarm.tgz` avec les fichiers du swarm. Seul root peut les lire."
       - {node: manager-3, role: manager}
       - on: manager-3
-        run: test "$(date +%s -d "$(systemctl show --value -p ActiveEnterTimestamp docker)")" -gt "$(docker node inspect -f '{{.CreatedAt.Unix}}' self)"
+        run: sudo journalctl --quiet --output cat --until @$(stat -c %.6Y swarm.tgz) UNIT=docker.service | grep -E '^(Start|Stop)' | tail -n 1
+        expect: {stdout: {pattern: ^Stopped}}
         missing:
-          en: The unit `docker` has run all the time, so the files may have changed while they were packed.
-          fr: L'unité `docker` n'a jamais été arrêtée, les fichiers ont donc pu changer pendant l'archivage.
+          en: The unit `docker` was running while the files were packed, so they may not fit together.
+          fr: L'unité `docker` tournait pendant l'archivage, les fichiers risquent donc d'être incohérents.
     alternatives:
       - run: sudo systemctl stop docker && sudo tar -C /var/lib/docker -czf swarm.tgz swarm && sudo systemctl start docker
+    restartable: false
     mistakes:
-      - {run: "sudo tar czf swarm.tgz /var/lib/docker/swarm", says: has run all the time, undo: sudo rm swarm.tgz}
+      - {run: "sudo tar czf swarm.tgz /var/lib/docker/swarm; sudo systemctl restart docker", says: was running, undo: sudo rm swarm.tgz}
       - {run: "sudo tar czf swarm.tgz /etc/ssh", says: with the files of the swarm, undo: sudo rm swarm.tgz}
       - {run: "tar czf swarm.tgz /var/lib/docker/swarm", says: Only root can read them}
     afterwards:
@@ -190,6 +193,8 @@ steps:
           fr: "`shop` ne tourne pas. S'il a disparu, le swarm a perdu son état : revenez au début de l'exercice."
     alternatives:
       - run: docker swarm init --force-new-cluster
+    accepts:
+      - without --advertise-addr ${machine.manager-1.ip}
     mistakes:
       - {run: docker swarm init, says: "manager"}
 
@@ -207,6 +212,8 @@ steps:
     check: [{node: manager-2, exists: false}, {node: spare, exists: false}]
     alternatives:
       - run: for node in spare manager-2; do docker node demote $node; docker node rm --force $node; done
+    accepts:
+      - without --force
     mistakes:
       - {run: docker rm manager-2 spare, says: still lists `manager-2`}
 
@@ -260,6 +267,9 @@ steps:
           sudo tar -C / -xzf last-night.tgz
           sudo systemctl start docker
         undo: docker service rm shop
+    accepts:
+      - without command 2
+      - xzfx for xzf
     mistakes:
       - {run: sudo tar xzf last-night.tgz, says: There is no service `shop`}
       - {run: docker service create --detach --name shop swarmlab/shop:1, says: is a new service}

@@ -449,16 +449,16 @@ steps:
 
         ${run}
 
-        The whole service has one address, and the swarm passes on what arrives there to one of the four. (The error only means that there
-        is no IPv6.) Now ask for `tasks.web`: whose addresses are these?
+        The whole service has one address, and the swarm passes on what arrives there to one of the four. (If there is an error, it only
+        means that there is no IPv6.) Now ask for `tasks.web`: whose addresses are these?
       fr: |
         # Des noms plutôt que des adresses
         Dans un réseau du swarm, les conteneurs trouvent un service par son nom. Posez la question depuis l'`agent` de `worker1` :
 
         ${run}
 
-        Le service entier n'a qu'une adresse, et ce qui y arrive, le swarm le transmet à l'un des quatre. (L'erreur dit seulement qu'il n'y
-        a pas d'IPv6.) Demandez maintenant `tasks.web` : à qui sont ces adresses ?
+        Le service entier n'a qu'une adresse, et ce qui y arrive, le swarm le transmet à l'un des quatre. (Une éventuelle erreur dit
+        seulement qu'il n'y a pas d'IPv6.) Demandez maintenant `tasks.web` : à qui sont ces adresses ?
     on: worker1
     run: docker exec $(docker ps --quiet --filter name=agent) nslookup web
     until: 2m
@@ -555,10 +555,10 @@ steps:
     text:
       en: |
         # Power is back
-        Switch `worker2` on again. Will it get its containers back?
+        Switch `worker2` on again, from your own computer. Will it get its containers back?
       fr: |
         # Le courant revient
-        Rallumez `worker2`. Retrouvera-t-il ses conteneurs ?
+        Rallumez `worker2`, depuis votre propre ordinateur. Retrouvera-t-il ses conteneurs ?
     hint:
       en: ['On your own computer, as before.', '`docker-machine --help` lists what you can do with machines.']
       fr: ["Sur votre propre ordinateur, comme avant.", "`docker-machine --help` montre ce que l'on peut faire des machines."]

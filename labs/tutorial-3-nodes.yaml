@@ -149,14 +149,14 @@ steps:
 
         ${run}
 
-        The star marks the node that you are asking. `Leader` is the manager that decides. Workers have no entry in the last column.
+        The star marks the node that you are asking. `Leader` is the manager that decides. Workers have no `MANAGER STATUS`.
       fr: |
         # Qui est là ?
         Les managers connaissent tous les **nœuds** : c'est ainsi qu'on appelle les machines d'un swarm. Demandez à `master` :
 
         ${run}
 
-        L'étoile marque le nœud que vous interrogez. `Leader` est le manager qui décide. Les workers n'ont rien dans la dernière colonne.
+        L'étoile marque le nœud que vous interrogez. `Leader` est le manager qui décide. Les workers n'ont pas de `MANAGER STATUS`.
     on: master
     run: docker node ls
     until: 2m
@@ -442,6 +442,7 @@ steps:
         ${run}
 
         All five take turns, also those on other nodes: the swarm passes each request on to the next container.
+        The requests of other clients take turns, too, so you may miss one.
       fr: |
         # Qui répond ?
         Chaque conteneur écrit son nom dans sa page. Interrogez `master` dix fois depuis votre propre ordinateur :
@@ -449,6 +450,7 @@ steps:
         ${run}
 
         Les cinq répondent à tour de rôle, même ceux des autres nœuds : le swarm transmet chaque requête au conteneur suivant.
+        Les requêtes des autres clients comptent aussi, un nom peut donc vous échapper.
     on: host
     run: |-
       i=0; while [ $i -lt 10 ]; do curl http://${machine.master.ip} 2> /dev/null | grep h1; sleep 1; i=$(($i+1)); done

@@ -512,6 +512,7 @@ steps:
           docker node rm --force worker-2
           ssh worker-2 docker swarm join --data-path-addr docker0 --token $(docker swarm join-token --quiet worker) ${machine.manager-1.ip}:2377
     accepts:
+      - without command 2
       - without --force
       - on manager-2
     mistakes:

@@ -32,8 +32,14 @@ struct ExerciseStart {
     /// Returns true if a command that has failed has left everything as it was.
     func isUnchanged(byFailed trial: Step) async -> Bool {
         guard case .run(let text, _) = trial.action, case let outline = CommandOutline(text) else { return false }
-        guard let savedOn else { return outline.isSimple }
-        return outline.isSimple || outline.changesOnlyObjectsAndFiles ? await ask(savedOn, to: "compare") : false
+        guard savedOn != nil else { return outline.isSimple }
+        return outline.isSimple || outline.changesOnlyObjectsAndFiles ? await isUnchanged() : false
+    }
+
+    /// Returns true if the swarm's objects and the user's files are known to be as they were saved.
+    func isUnchanged() async -> Bool {
+        guard let savedOn else { return false }
+        return await ask(savedOn, to: "compare")
     }
 
     /// Returns false if the trial needs ``undo()``. A service then has the trial's spec as its previous one.

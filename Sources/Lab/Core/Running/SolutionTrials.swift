@@ -204,20 +204,41 @@ struct SolutionTrials {
         if firstMessage == nil { firstMessage = try await watch(within: .zero, calm: .zero).unmet?.message }
     }
 
-    /// Trusts the quick way only if the checks then say what they said at the start.
+    /// Tries the quick ways before an undo.
     private mutating func restore(after trial: Step) async throws {
         // A rollback needs the previous spec.
         if case .run(let text, _) = solution.action, !text.contains(#/(service |--)rollback\s/#),
-            await start.restoreInPlace(after: trial)
+            await start.restoreInPlace(after: trial), try await showsFirstMessage()
         {
-            let waiting = Mismatch(expected: "the exercise to be as at its start", actual: "it is not yet")
-            let difference = try await poll(within: .seconds(15)) { [lab, firstMessage] unmet in
-                guard let unmet, unmet.message == firstMessage else { return waiting }
-                return await SwarmSample(of: lab)?.isBusy == true ? waiting : nil
-            }
-            if difference == nil { return }
+            return
         }
+        // Virtual machines rewind quickly.
+        if lab.topology.isLight, try await repairAndBreak(), await start.isUnchanged(), try await showsFirstMessage() { return }
         try await start.undo()
+    }
+
+    /// Returns true if the checks soon say what they said at the start.
+    private func showsFirstMessage() async throws -> Bool {
+        let waiting = Mismatch(expected: "the exercise to be as at its start", actual: "it is not yet")
+        let difference = try await poll(within: .seconds(15)) { unmet in
+            guard let unmet, unmet.message == firstMessage else { return waiting }
+            // The tasks of a puzzle may fail for ever, and so never come to rest.
+            guard solution.puzzle == nil else { return nil }
+            return await SwarmSample(of: lab)?.isBusy == true ? waiting : nil
+        }
+        return difference == nil
+    }
+
+    /// Solves a puzzle, and breaks the swarm again. Returns false if that fails, and for other exercises.
+    private func repairAndBreak() async throws -> Bool {
+        guard let puzzle = solution.puzzle, case .run(let text, let place) = solution.action else { return false }
+        // The trial may have done a part of the work, which then fails.
+        _ = try await run(Step(name: solution.name, action: .run("set +e\n\(text)", on: place), input: solution.input))
+        for var step in lab.topology.steps.prefix(start.number - 1) where step.puzzle == puzzle {
+            if case .examine = step.action { step.until?.within = Self.longestStart }
+            if try await run(step).hasFailed { return false }
+        }
+        return true
     }
 
     private func run(_ step: Step) async throws -> StepResult {

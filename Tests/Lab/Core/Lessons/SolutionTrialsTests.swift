@@ -80,6 +80,34 @@ import Testing
         #expect(TopologyReader.read(file).diagnostics.contains { $0.message.contains(message) })
     }
 
+    @Test(arguments: [true, false])
+    func `a puzzle needs new machines only if its solution does not take a trial back`(isRestored: Bool) async throws {
+        let state = Mutex((isHealthy: true, setups: 0))
+        let fixture = LabFixture(
+            FakeFleet { _, command in
+                let isHealthy = state.withLock { state in
+                    if command == "setup" { state = (true, state.setups + 1) }
+                    if command.hasSuffix("mend") || command == "damage" { state.isHealthy = command != "damage" }
+                    return state.isHealthy
+                }
+                let fails = command == "ask" && !isHealthy || command.hasSuffix("compare") && !isRestored
+                return CommandResult(status: fails ? 1 : 0, stdout: "")
+            })
+        defer { fixture.end() }
+        var lab = try fixture.workspace(
+            """
+            name: t
+            machines: {a: none}
+            steps:
+              - {on: a, run: setup}
+              - {text: x, break: {on: a, run: damage}, on: a, run: mend, alternatives: {run: sudo mend}, check: {on: a, run: ask}}
+            """)
+        lab.topology.isLight = true
+        _ = try await LabUp(lab).run()
+        #expect(try await LabRunner(lab).run().exitStatus == 0)
+        #expect(state.withLock { $0.setups } == (isRestored ? 1 : 2))
+    }
+
     @Test func `the search of one puzzle leaves the others out`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }

@@ -9,7 +9,7 @@ struct GoalCheck {
         var message: LocalizedText
         /// True if the manager could not be asked, so that nothing is known about the goal.
         var isObstacle = false
-        /// True if only tasks that start are missing.
+        /// True if the check only waits for tasks that start, or for an answer of the manager.
         var isPending = false
     }
 
@@ -31,7 +31,8 @@ struct GoalCheck {
             }
         } catch {
             try Task.checkCancellation()
-            return .init(message: await explain(error, machines), isObstacle: true)
+            let message = await explain(error, machines)
+            return .init(message: message, isObstacle: true, isPending: message == LessonMessage.silent(goal.manager))
         }
     }
 

@@ -77,6 +77,6 @@ struct UnmetCheck: Sendable, Equatable {
     var message: LocalizedText
     /// The last line that the check's command has printed.
     var output = ""
-    /// True if the check only waits for tasks that start.
+    /// True if the check only waits for tasks that start, or for an answer of the manager.
     var isPending = false
 }

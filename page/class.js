@@ -144,7 +144,7 @@ function drawStudent(tile, student) {
     student.shown?.length ? element("p", { className: "shown" }, say("shownExercises", student.shown.join(", "))) : null,
     element("div", { className: "actions" },
       element("span", { className: "time", title: isLate ? say("longest") : "" }, state === "ready" && exercise ? student.time : ""),
-      element("a", { href: `http://${server}/#${key}&student=${number}`, target: "_blank", rel: "noopener", "data-action": "open", "aria-label": `${say("open")}: ${label}` }, say("open")),
+      element("a", { href: `http://${server}/#${key}&student=${number}&language=${student.language}`, target: "_blank", rel: "noopener", "data-action": "open", "aria-label": `${say("open")}: ${label}` }, say("open")),
       element("button", { onclick: reset, "data-action": "reset", disabled: isOld, "aria-label": `${say("reset")}: ${label}` }, say("reset"))));
   if (focused) tile.querySelector(`[data-action="${focused}"]`)?.focus();
 }

@@ -8,6 +8,8 @@ export class Connection {
   needsKey = false;
   /** The rights of this browser in a class: `role`, `id` and the server's `time`. */
   welcome = {};
+  /** The language of a trainer, which replaces that of the student. */
+  language;
   /** The time of the last message. */
   heard = 0;
   #socket;
@@ -90,6 +92,11 @@ export class Connection {
 
   send(message) {
     if (this.#socket.readyState === WebSocket.OPEN) this.#socket.send(JSON.stringify(message));
+  }
+
+  /** The value "lesson" in the reader's language. */
+  get lesson() {
+    return this.values.get(`lesson/${this.language}`) ?? this.values.get("lesson");
   }
 
   /** The values whose names begin with a prefix, such as "task/", by the rest of their names. */

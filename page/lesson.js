@@ -50,7 +50,7 @@ export class Lesson {
 
   draw() {
     /** @type {View} */
-    const lesson = this.connection.values.get("lesson");
+    const lesson = this.connection.lesson;
     this.panel.hidden = !lesson;
     if (!lesson) return;
     if (this.#exercise !== lesson.current) this.#begin(lesson);
@@ -142,7 +142,7 @@ export class Lesson {
       return element("li", {}, element("button", {
         className: `${exercise.isDone ? "done" : ""} ${exercise.isSolved ? "solved" : ""} ${index === lesson.current ? "here" : ""}`,
         title, "aria-label": title, disabled: index >= here,
-        onclick: () => ask(say("back", index + 1), this.#undoCost(), () => this.#send("undo", { exercise: index })),
+        onclick: () => ask(say("back", index + 1), this.#undoCost(index), () => this.#send("undo", { exercise: index })),
       }));
     });
     const legend = lesson.exercises.some((exercise) => exercise.isSolved) ? element("small", {}, say("dotsLegend")) : null;
@@ -208,14 +208,15 @@ export class Lesson {
     return [
       ...lesson.allowsHelp ? help : [],
       button("skip", isHidden || (isLearning && !lesson.isOpen), () => ask(say("skip"), say(skipping), () => this.#send("skip"), false)),
-      button("undo", true, () => ask(say("undoTitle"), this.#undoCost(), () => this.#send("undo", { exercise }))),
+      button("undo", true, () => ask(say("undoTitle"), this.#undoCost(exercise), () => this.#send("undo", { exercise }))),
       button("next", !isFresh && (lesson.phase === "done" || (isLearning && lesson.isOpen)), (event) => this.#next(event)),
     ];
   }
 
-  #undoCost() {
+  /** @param {number} exercise */
+  #undoCost(exercise) {
     const { isLight, isRestartable } = this.connection.values.get("lab");
-    return say("undoLoses") + (isLight ? ` ${say(isRestartable ? "undoRestarts" : "undoRepeats")}` : "");
+    return say("undoLoses") + (isLight && exercise > 0 ? ` ${say(isRestartable ? "undoRestarts" : "undoRepeats")}` : "");
   }
 
   /**

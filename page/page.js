@@ -12,9 +12,10 @@ import { Services } from "./services.js";
 import { Terminals } from "./terminals.js";
 
 const byID = (id) => document.getElementById(id);
-// Behind a trainer's key stands the number of a student.
-const [address, student] = location.hash.slice(1).split("&student=");
+// Behind a trainer's key stand the number of a student, and the trainer's language.
+const [address, student, ownLanguage] = location.hash.slice(1).split(/&student=|&language=/);
 const connection = new Connection({ key: address || (sessionStorage.getItem("key") ?? ""), student: student ? Number(student) : undefined });
+connection.language = ownLanguage;
 const terminals = new Terminals(connection);
 const cluster = new Cluster(connection, terminals);
 const services = new Services(connection);
@@ -38,8 +39,8 @@ function draw() {
   if (shownLab && shownLab !== identity) return location.reload();
   if (isGone) return;
   shownLab = identity;
-  speak(lab?.language ?? course.value.language);
-  const title = course.isShown ? say("courseTitle") : values.get("lesson")?.title ?? lab.name;
+  speak(connection.language ?? lab?.language ?? course.value.language);
+  const title = course.isShown ? say("courseTitle") : connection.lesson?.title ?? lab.name;
   document.title = `${title} · lab`;
   byID("name").textContent = title;
   if (course.value) document.querySelector("main").hidden = course.isShown;

@@ -40,7 +40,7 @@ export class Seat {
     const text = JSON.stringify([seat, role, lab?.language]);
     if (text === this.#drawn) return;
     this.#drawn = text;
-    speak(lab?.language ?? seat.language);
+    speak(this.connection.language ?? lab?.language ?? seat.language);
     document.querySelector("main").hidden = !seat.isUp;
     byID("entrance").hidden = seat.isUp;
     if (!seat.isUp) fill(byID("entrance"), this.preparation(seat));
@@ -49,7 +49,7 @@ export class Seat {
     const bar = byID("seat");
     const content = role === "trainer" ? this.trainerBar(seat, id) : this.studentBar(seat);
     bar.hidden = !content.length;
-    fill(bar, content);
+    fill(bar, content.map((part) => (typeof part === "string" ? element("span", {}, part) : part)));
     bar.classList.toggle("quiet", bar.childNodes.length === 1 && bar.firstChild.nodeName === "BUTTON");
   }
 

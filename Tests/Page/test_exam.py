@@ -36,6 +36,11 @@ def test_an_exam_gives_points_for_what_a_student_did_alone(page: Page, tmp_path:
             expect(ada.lesson).to_contain_text("pas de copie")
             trainer.goto(overview)
             expect(trainer.locator(".student").first).to_contain_text(re.compile("1/5 Copy.*There is no copy"))
+            with page.context.expect_page() as opened:
+                trainer.get_by_role("link", name="Open: 1 Ada").click()
+            expect(opened.value.locator("#lesson")).to_contain_text(re.compile("Exercise 1 of 3.*There is no copy", re.DOTALL))
+            expect(ada.lesson).to_contain_text("pas de copie")
+            opened.value.close()
 
             ada.type("one", "cp number copy")
             expect(trainer.locator("#results tr").nth(1)).to_contain_text("1/5")

@@ -230,10 +230,14 @@ actor LivePage {
         }
         for machine in view.started.dropFirst(old.started.count) { await reconnect(to: machine) }
         if view.texts != old.texts {
-            let pictures = LessonFolder(lab.file).pictures(in: view.texts.joined(separator: "\n"))
+            let texts = view.texts + view.translations.filter { $0.language != view.language }.flatMap(\.texts)
+            let pictures = LessonFolder(lab.file).pictures(in: texts.joined(separator: "\n"))
             await state.replace("picture/", with: Dictionary(pictures.map { ("picture/\($0)", $1) }) { $1 })
         }
         await state.set("lesson", PageEntries.Lesson(view))
+        for translation in view.translations {
+            await state.set("lesson/\(translation.language)", PageEntries.Lesson(translation))
+        }
         await options.followLesson(view)
     }
 }

@@ -408,7 +408,16 @@ public actor LessonGuide {
     }
 
     private func redraw() {
-        let wording = wording
+        var view = makeView(in: language)
+        let languages = lab.topology.languages.isEmpty ? ["en"] : lab.topology.languages
+        view.translations = languages.map { [view] in $0 == language ? view : makeView(in: $0) }
+        guard view != published else { return }
+        published = view
+        publish(view)
+    }
+
+    private func makeView(in language: String) -> LessonView {
+        let wording = LessonWording(lab.topology, language: language, values: values, machines: machines)
         var view = LessonView()
         (view.language, view.allowsHelp) = (language, lab.topology.allowsHelp)
         view.title = lab.topology.syllabus.title?[language] ?? lab.name
@@ -435,12 +444,7 @@ public actor LessonGuide {
         if steps.indices.contains(stage.step), let exercise = steps[stage.step].exercise {
             describe(exercise, of: steps[stage.step], in: &view, wording)
         }
-        for language in lab.topology.languages.isEmpty ? ["en"] : lab.topology.languages {
-            view.summaries[language] = summary(of: view, in: language)
-        }
-        guard view != published else { return }
-        published = view
-        publish(view)
+        return view
     }
 
     private func describe(_ exercise: Exercise, of step: Step, in view: inout LessonView, _ wording: LessonWording) {
@@ -463,14 +467,6 @@ public actor LessonGuide {
     private func missing(_ wording: LessonWording) -> String? {
         let answer = stage.chosen.flatMap { steps[stage.step].exercise?.answers[$0] }
         return answer.map { wording.text($0.why ?? LessonMessage.wrongAnswer) } ?? stage.unmet.map(wording.message)
-    }
-
-    private func summary(of view: LessonView, in language: String) -> LessonView.Summary {
-        let wording = LessonWording(lab.topology, language: language, values: values, machines: machines)
-        return LessonView.Summary(
-            lesson: lab.topology.syllabus.title?[language] ?? lab.name,
-            title: view.current.map { wording.title(of: steps[view.exercises[$0].step - 1]) } ?? "",
-            missing: view.missing == nil ? nil : missing(wording).map { String($0.prefix(500)) })
     }
 
     // MARK: Commands

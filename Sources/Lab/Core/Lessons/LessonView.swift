@@ -34,8 +34,8 @@ public struct LessonView: Sendable, Equatable {
     }
 
     public var language = "en"
-    /// By language, because the trainer's may be another one.
-    public var summaries: [String: Summary] = [:]
+    /// This view in each language of the lesson, because the trainer's may be another one.
+    public var translations: [LessonView] = []
     /// False if the learner gets no solutions.
     public var allowsHelp = true
     public var phase = Phase.preparing("")
@@ -77,6 +77,15 @@ public struct LessonView: Sendable, Equatable {
     public var effort = LessonEffort()
 
     public init() {}
+
+    /// The summaries by language.
+    public var summaries: [String: Summary] {
+        translations.reduce(into: [:]) { all, view in
+            all[view.language] = Summary(
+                lesson: view.title, title: view.current.map { view.exercises[$0].title } ?? "",
+                missing: view.missing.map { String($0.prefix(500)) })
+        }
+    }
 
     /// All texts that may contain commands or pictures.
     public var texts: [String] { [goals, text, afterwards].compactMap(\.self) + hints }

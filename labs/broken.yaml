@@ -345,6 +345,7 @@ steps:
       - run: ssh ${worker} 'sudo sed -i s/1280/1500/ /etc/systemd/network/*/mtu.conf && sudo ip link set eth0 mtu 1500'
         undo: ssh ${worker} 'sudo sed -i s/1500/1280/ /etc/systemd/network/*/mtu.conf && sudo systemctl restart card && sudo ip link set eth0 mtu 1280 && sleep 2'
     accepts:
+      - eth1 for eth0   # another name of the same card
       - on manager-2
     mistakes:
       - run: docker service update --detach --force web

@@ -117,7 +117,7 @@ struct SolutionTrials {
     ///
     /// - Throws: ``StepError`` if a variant cannot be judged, or `CancellationError`.
     mutating func unlistedVariants() async throws -> [Mismatch] {
-        // Nobody can type on a machine that the lesson has switched off.
+        // A learner cannot type on a machine that the lesson has switched off.
         let stopped = ((try? await lab.machines()) ?? []).filter { $0.state == .stopped }.map { Step.Place.machine($0.name) }
         let variants = SolutionVariant.all(of: solution, machines: lab.topology.machines.map(\.name))
             .filter { !exercise.acceptedVariants.contains($0.name) && !stopped.contains($0.place) }

@@ -200,15 +200,23 @@ steps:
         missing:
           en: "`api` has a virtual address. The mode belongs to the service that is asked for, not to the one that asks."
           fr: "`api` a une adresse virtuelle. Le mode appartient au service demandé, pas à celui qui demande."
+      - {service: api, replicas: 2}
       - on: manager-1
         run: *lookup
-        expect: {distinct: {pattern: '^Address.*[: \t](10\.[0-9.]+)$', exactly: 2}}
+        expect: {distinct: {pattern: '^Address.*[: \t](10\.[0-9.]+)$', atLeast: 2}}
         missing: {en: "For `tool`, the name does not have two addresses yet.", fr: "Pour `tool`, le nom n'a pas encore deux adresses."}
     alternatives:
       - run: docker service rm api && docker service create --detach --name api --replicas 2 --network back --endpoint-mode dnsrr swarmlab/shop:2
         undo: docker service update --detach --endpoint-mode vip api
     mistakes:
       - {run: docker service update --detach --endpoint-mode dnsrr tool, says: not to the one that asks}
+    afterwards:
+      en: |
+        Choose the mode when you create a service. After such an update, Docker's own Swarm mode can keep the former virtual address as a
+        third answer.
+      fr: |
+        Choisissez le mode dès la création du service. Après une telle mise à jour, le mode Swarm de Docker peut garder l'ancienne adresse
+        virtuelle comme troisième réponse.
 
   - name: a firewall on the worker
     on: worker-1

@@ -4,7 +4,7 @@
 # firewall hides a node from the manager, which lists it as (unknown) until the port is open again.
 name: classic-swarm
 description:
-  en: Combine engines to one Docker host with classic Swarm and Consul.
+  en: Combine engines into one Docker host with classic Swarm and Consul.
   fr: Réunir plusieurs moteurs en un seul hôte Docker avec le Swarm classique et Consul.
 lesson:
   title: {en: "Classic Swarm (before 2016)", fr: "Le Swarm classique (avant 2016)"}

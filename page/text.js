@@ -89,6 +89,8 @@ function copy(node, context) {
   if (name === "a") return link(node.getAttribute("href") ?? "", content, context);
   if (!known.has(name)) return content;
   const copied = element(name, {}, content);
+  // A line must not end at the hyphen of an option or a name.
+  if (name === "code" && node.textContent.length <= 30) copied.className = "short";
   if (name === "ol") copied.start = Number(node.getAttribute("start") ?? 1);
   if (name === "details") copied.open = node.hasAttribute("open");
   return [copied];

@@ -21,6 +21,19 @@ jobs:
             command: |
               SWARMLAB_FIRST_SEED="$GITHUB_RUN_ID" make simulate SEEDS=2000
               make --keep-going robustness differences MINUTES=30
+          - name: Lessons with Docker's Swarm mode
+            configuration: release
+            command: |
+              make setup-tests images
+              grep -l '^lesson:' labs/*.yaml | sed -E 's|labs/(.*)\.yaml|\1@engine|' | xargs scripts/test/labs
+          - name: Variants of one lesson
+            configuration: release
+            command: |
+              make setup-tests images
+              bin/machine image engine 28
+              # The solutions of faults are no commands, so they have no variants.
+              mapfile -t lessons < <(grep -l '^lesson:' labs/*.yaml | grep -v /faults.yaml)
+              scripts/in-testbed bin/lab run --variants --no-mistakes "${lessons[GITHUB_RUN_NUMBER % ${#lessons[@]}]}"
           - name: Docker 29
             command: |
               make setup-tests test-build images

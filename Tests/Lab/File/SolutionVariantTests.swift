@@ -6,7 +6,29 @@ import Testing
     private func variants(of command: String) -> [String: String] {
         let step = Step(name: "", action: .run(command, on: .machine("m1")))
         let all = SolutionVariant.all(of: step, machines: ["m1", "w1"])
-        return Dictionary(uniqueKeysWithValues: all.map { ($0.name, $0.command) })
+        return all.reduce(into: [:]) { if case .run(let text, _) = $1.action { $0[$1.name] = text } }
+    }
+
+    @Test(arguments: [
+        ("kill: [a, b]", ["without a: kill b", "c for a: kill b c", "without b: kill a", "c for b: kill a c"]),
+        ("kill: c, process: p", ["a for c: kill a --process p", "without --process: kill c"]),
+        ("pause: a, process: p", ["b for a: pause b --process p"]),
+        ("cut: a, to: c", ["b for a: cut b --to c", "without --to: cut a"]),
+        ("cut: a, from: b", ["without --from: cut a"]),
+    ])
+    func `a fault hits other machines, and loses each setting that it can do without`(fault: String, expected: [String]) throws {
+        let file = "name: t\nmachines: {a: none, b: none, c: none}\nsteps: [{fault: {\(fault)}}]"
+        let step = try #require(TopologyReader.read(file).topology?.steps.first)
+        let found = SolutionVariant.all(of: step, machines: ["a", "b", "c"]).compactMap { variant in
+            if case .fault(let fault) = variant.action { "\(variant.name): \(fault)" } else { nil }
+        }
+        #expect(found == expected)
+    }
+
+    @Test(arguments: [(Fault.Verb.start, ["a", "b"]), (.kill, ["c"])])
+    func `only a machine that is off can start, and only one that runs can fail`(verb: Fault.Verb, off: [String]) throws {
+        let all = SolutionVariant.all(of: Step(name: "", action: .fault(try Fault(verb, ["a", "b"]))), machines: ["a", "b", "c"])
+        #expect(all.filter { $0.isPossible(whileOff: off) }.map(\.name) == ["without a", "without b"])
     }
 
     @Test func `each option is left out, and each value is changed`() {

@@ -109,10 +109,13 @@ public struct LabRun: Sendable {
     /// Refuses a pattern that selects no step, before anything is created.
     private func checkSelection() throws {
         if let pattern = options.runner.variants {
-            let exercises = lab.topology.steps.filter { $0.exercise?.checks.isEmpty == false && $0.place != nil }
+            let machines = lab.topology.machines.map(\.name)
+            let exercises = lab.topology.steps.filter {
+                $0.exercise?.checks.isEmpty == false && !SolutionVariant.all(of: $0, machines: machines).isEmpty
+            }
             guard exercises.flatMap(\.names).contains(where: pattern.matches) else {
                 throw LabError(
-                    "--variants would try nothing in lab \"\(lab.name)\". Its exercises with a command and a check: "
+                    "--variants would try nothing in lab \"\(lab.name)\". Its exercises with variants and a check: "
                         + (exercises.isEmpty ? "none" : exercises.map(\.name).joined(separator: ", ")))
             }
         }

@@ -30,10 +30,11 @@ struct SolutionTrials {
 
     /// Returns a reason if the checks hold before the solution, and so cannot tell whether a learner is done.
     func earlyTick() async throws -> Mismatch? {
-        // Other platforms have checks for steps in which readers only look around. A step of its own has proved those of a puzzle.
-        guard solution.action.changesMachines, !lab.topology.usesRoot, solution.puzzle == nil, try await isDone() else {
-            return nil
-        }
+        // Other platforms have checks for steps in which readers only look around.
+        guard solution.action.changesMachines, !lab.topology.usesRoot else { return nil }
+        // A harmless `break` fails the checks, too, while the swarm replaces its tasks.
+        if solution.puzzle != nil { try await waitForTasks() }
+        guard try await isDone() else { return nil }
         return Mismatch(
             expected: "a check to fail before the solution",
             actual: "all of them hold already: nothing shows that a learner is done")
@@ -117,10 +118,9 @@ struct SolutionTrials {
     ///
     /// - Throws: ``StepError`` if a variant cannot be judged, or `CancellationError`.
     mutating func unlistedVariants() async throws -> [Mismatch] {
-        // A learner cannot type on a machine that the lesson has switched off.
-        let stopped = ((try? await lab.machines()) ?? []).filter { $0.state == .stopped }.map { Step.Place.machine($0.name) }
+        let stopped = ((try? await lab.machines()) ?? []).filter { $0.state == .stopped }.map(\.name)
         let variants = SolutionVariant.all(of: solution, machines: lab.topology.machines.map(\.name))
-            .filter { !exercise.acceptedVariants.contains($0.name) && !stopped.contains($0.place) }
+            .filter { !exercise.acceptedVariants.contains($0.name) && $0.isPossible(whileOff: stopped) }
         guard !variants.isEmpty else {
             lab.events(.note("The solution of \"\(solution.name)\" has no variant to try"))
             return []
@@ -159,7 +159,7 @@ struct SolutionTrials {
     private mutating func refusal(of variant: SolutionVariant, _ pace: Pace) async throws -> String? {
         let limit = pace.duration * 1.5 + .seconds(5)
         var step = Step(
-            name: variant.name, line: solution.line, action: .run(variant.command, on: variant.place), input: solution.input,
+            name: variant.name, line: solution.line, action: variant.action, input: solution.input,
             until: solution.until.map { Until(within: limit, every: $0.every) }, timeout: limit)
         try await save(before: step)
         let result = try await runAndTrim(&step)
@@ -172,7 +172,7 @@ struct SolutionTrials {
         let calm = pace.calm * 1.5 + .seconds(6)
         var (unmet, _) = try await watch(within: hasNoEffect ? .zero : limit, calm: calm)
         if !hasNoEffect, unmet?.isPending == true {
-            _ = try await poll(within: Self.longestStart) { $0?.isPending == true ? $0?.reason : nil }
+            try await waitForTasks()
             (unmet, _) = try await watch(within: calm, calm: calm)
         }
         let message = if let unmet { await messages(of: unmet)[0] } else { String?.none }
@@ -257,6 +257,11 @@ struct SolutionTrials {
         let result = try await run(marked)
         if result.hasFailed, !result.output.contains(mark) { step.action = .run(String(line), on: place) }
         return result
+    }
+
+    /// Waits while a check fails only because tasks are starting. Some may never start.
+    private func waitForTasks() async throws {
+        _ = try await poll(within: Self.longestStart) { $0?.isPending == true ? $0?.reason : nil }
     }
 
     private func isDone() async throws -> Bool { try await poll(within: .zero) == nil }

@@ -33,7 +33,7 @@ public struct Fault: Sendable {
     public var others: [String] = []
     /// Affects only packets from ``machines`` to ``others``.
     let isOneWay: Bool
-    public let time: Duration
+    public private(set) var time: Duration
     /// Distinguishes the fault from others when it is healed.
     public var name: String?
 
@@ -87,6 +87,21 @@ public struct Fault: Sendable {
         rest.kind = remaining
         return rest
     }
+
+    /// The settings as users write them, except for the time.
+    var options: [(setting: Setting, value: String)] {
+        let ends = others.isEmpty || connections == nil ? nil : others.joined(separator: ",")
+        return ([(isOneWay ? .to : .from, ends)] + kind.values).compactMap { setting, value in value.map { (setting, $0) } }
+    }
+
+    /// Returns nil if the fault needs the setting.
+    func without(_ setting: Setting) -> Fault? {
+        let settings = Dictionary(uniqueKeysWithValues: options.filter { $0.setting != setting })
+        var rest = try? Fault(verb, machines, settings)
+        rest?.time = time
+        if setting != .to, setting != .from { rest?.others = others }
+        return rest
+    }
 }
 
 extension Fault: Equatable, CustomStringConvertible {
@@ -97,11 +112,7 @@ extension Fault: Equatable, CustomStringConvertible {
 
     /// The words with which `lab fault` begins the fault.
     public var description: String {
-        let ends = others.isEmpty || connections == nil ? nil : others.joined(separator: ",")
-        let options = ([(isOneWay ? .to : .from, ends)] + kind.values).compactMap { setting, value in
-            value.map { "--\(setting.name) \($0)" }
-        }
-        return ([verb.rawValue] + machines + options).joined(separator: " ")
+        ([verb.rawValue] + machines + options.map { "--\($0.name) \($1)" }).joined(separator: " ")
     }
 }
 

@@ -2,8 +2,7 @@
 public struct SolutionVariant: Sendable, Equatable {
     /// Describes the change, such as `without --replicas 3`. A lesson lists right variants by it.
     public var name: String
-    public var command: String
-    public var place: Step.Place
+    public var action: Step.Action
 
     /// Options that only change what a command prints, or when it returns.
     private static let cosmetic: Set<Substring> = ["--detach", "-d", "--quiet", "-q", "--no-resolve-image"]
@@ -13,11 +12,47 @@ public struct SolutionVariant: Sendable, Equatable {
         "--password-stdin", "--rollback", "--rotate", "--swarm", "--swarm-master", "--with-registry-auth", "-i", "-it",
     ]
 
-    /// Returns the variants of a step's command; none for other actions.
+    /// Returns the variants of a step's command or fault; none for other actions.
     ///
     /// - Parameter machines: the names of the lab's machines.
     public static func all(of step: Step, machines: [String]) -> [SolutionVariant] {
-        guard case .run(let text, let place) = step.action else { return [] }
+        switch step.action {
+        case .run(let text, let place): numbered(variants(of: text, on: place, machines))
+        case .fault(let fault): variants(of: fault, machines)
+        default: []
+        }
+    }
+
+    /// Returns false if the variant needs a machine that is off, or would start one that runs.
+    package func isPossible(whileOff stopped: [String]) -> Bool {
+        switch action {
+        case .run(_, .machine(let name)): !stopped.contains(name)
+        case .fault(let fault): fault.machines.allSatisfy { stopped.contains($0) == (fault.verb == .start) }
+        default: true
+        }
+    }
+
+    private static func variants(of fault: Fault, _ machines: [String]) -> [SolutionVariant] {
+        var variants: [SolutionVariant] = []
+        func add(_ name: String, hitting targets: [String]) {
+            var changed = fault
+            changed.machines = targets
+            if !changed.isVoid(among: machines) { variants.append(Self(name: name, action: .fault(changed))) }
+        }
+        for own in fault.machines {
+            let rest = fault.machines.filter { $0 != own }
+            if !rest.isEmpty { add("without \(own)", hitting: rest) }
+            if let other = machine(after: own, among: machines.filter { !rest.contains($0) }) {
+                add("\(other) for \(own)", hitting: rest + [other])
+            }
+        }
+        return variants
+            + fault.options.compactMap { setting, _ in
+                fault.without(setting).map { Self(name: "without --\(setting.name)", action: .fault($0)) }
+            }
+    }
+
+    private static func variants(of text: String, on place: Step.Place, _ machines: [String]) -> [SolutionVariant] {
         let outline = CommandOutline(text)
         var changes: [(name: String, part: Substring, replacement: String)] = []
         for (index, words) in outline.commands.enumerated() {
@@ -40,14 +75,14 @@ public struct SolutionVariant: Sendable, Equatable {
             changes += otherNumbers(in: line).map { ("\($0) for \(line)", line, $0) }
         }
         var variants = changes.map { name, part, replacement in
-            Self(name: name, command: text[..<part.startIndex] + replacement + text[part.endIndex...], place: place)
+            Self(name: name, action: .run(text[..<part.startIndex] + replacement + text[part.endIndex...], on: place))
         }
         if case .machine(let own) = place, !outline.isSwarmWide,
             let other = machine(after: own, among: machines)
         {
-            variants.append(Self(name: "on \(other)", command: text, place: .machine(other)))
+            variants.append(Self(name: "on \(other)", action: .run(text, on: .machine(other))))
         }
-        return numbered(variants)
+        return variants
     }
 
     /// Returns the words after the program and its subcommands, up to a pipe.

@@ -108,6 +108,23 @@ import Testing
         #expect(state.withLock { $0.setups } == (isRestored ? 1 : 2))
     }
 
+    @Test func `a puzzle that mends itself fails the run`() async throws {
+        let isBroken = Mutex(false)
+        let fixture = LabFixture(
+            FakeFleet { _, command in
+                let fails = isBroken.withLock { isBroken in
+                    defer { isBroken = command == "damage" }
+                    return isBroken
+                }
+                return CommandResult(status: fails ? 1 : 0, stdout: "")
+            })
+        defer { fixture.end() }
+        let puzzle = "text: x, break: {on: a, run: damage}, on: a, run: mend, check: {on: a, run: ask}"
+        let lab = try fixture.workspace("name: t\nmachines: {a: none}\nsteps: [{\(puzzle)}]")
+        _ = try await LabUp(lab).run()
+        #expect(try await LabRunner(lab).run().results.last?.complaint.contains("all of them hold already") == true)
+    }
+
     @Test func `the search of one puzzle leaves the others out`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }

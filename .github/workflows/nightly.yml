@@ -25,15 +25,13 @@ jobs:
             configuration: release
             command: |
               make setup-tests images
-              grep -l '^lesson:' labs/*.yaml | sed -E 's|labs/(.*)\.yaml|\1@engine|' | xargs scripts/test/labs
+              bin/lab learn | awk '$2 ~ /^[0-9]+$/ { print $1 "@engine" }' | xargs scripts/test/labs
           - name: Variants of one lesson
             configuration: release
             command: |
               make setup-tests images
-              bin/machine image engine 28
-              # The solutions of faults are no commands, so they have no variants.
-              mapfile -t lessons < <(grep -l '^lesson:' labs/*.yaml | grep -v /faults.yaml)
-              scripts/in-testbed bin/lab run --variants --no-mistakes "${lessons[GITHUB_RUN_NUMBER % ${#lessons[@]}]}"
+              mapfile -t lessons < <(bin/lab learn | awk '$2 ~ /^[0-9]+$/ { print $1 }')
+              scripts/test/labs --variants --no-mistakes "${lessons[GITHUB_RUN_NUMBER % ${#lessons[@]}]}"
           - name: Docker 29
             command: |
               make setup-tests test-build images

@@ -53,6 +53,11 @@ function errorStatus({ answers }) {
   return answers.at(-1)?.[3];
 }
 
+/** @param {Answer} answer */
+function isFailure([, duration, , status]) {
+  return duration === null || Boolean(status);
+}
+
 /** @param {Door} door */
 function isSilent({ answers }) {
   return answers.at(-1)?.[1] === null;
@@ -95,7 +100,7 @@ function drawDoor(node, door) {
   while (strip.firstElementChild && !(Number(strip.firstElementChild.getAttribute("data-time")) >= (answers[0]?.[0] ?? Infinity))) strip.firstElementChild.remove();
   answers.forEach(([time, duration, task, status], index) => {
     const block = /** @type {HTMLElement} */ (strip.children[index] ?? strip.appendChild(element("i")));
-    const hasFailed = duration === null || status;
+    const hasFailed = isFailure(answers[index]);
     const colour = hasFailed ? "" : colours[index];
     if (block.dataset.key === `${time}${colour}`) return;
     Object.assign(block.dataset, { key: `${time}${colour}`, time, task: task ?? "" });
@@ -112,8 +117,9 @@ function drawDoor(node, door) {
  */
 function longestOutage(answers) {
   let [longest, start] = [0, NaN];
-  for (const [time, duration, , status] of answers) {
-    if (duration === null || status) start ||= time;
+  for (const answer of answers) {
+    const [time, duration] = answer;
+    if (isFailure(answer)) start ||= time;
     else if (start) [longest, start] = [Math.max(longest, time + duration - start), NaN];
   }
   return start ? Math.max(longest, answers.at(-1)[0] - start, 1) : longest;

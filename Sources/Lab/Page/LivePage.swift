@@ -168,10 +168,12 @@ actor LivePage {
     // MARK: State
 
     private func publishLab() async {
+        for terminal in terminals.values { await terminal.use(language: language) }
         await state.set(
             "lab",
             PageEntries.Lab(
-                name: lab.name, isLight: lab.topology.isLight, isRestartable: lab.topology.syllabus.isRestartable,
+                name: lab.name, isLight: lab.topology.isLight,
+                isRestartable: lab.topology.steps.contains { $0.exercise?.isRestartable == true },
                 language: language, languages: lab.topology.languages,
                 terminals: shells.map(\.name).filter { !$0.contains("/") },
                 secondTerminals: shells.map(\.name).filter { $0.contains("/") }))

@@ -1,4 +1,6 @@
 import Foundation
+import LabCore
+import LabFile
 import NIOCore
 import NIOPosix
 import Processes
@@ -9,6 +11,7 @@ actor PageTerminal {
     private var command: Processes.Command
     private let connect: (@Sendable () async throws -> Processes.Command)?
     private var size = (columns: 80, rows: 24)
+    private var language = "en"
     private var terminal: PseudoTerminal?
     private var input: NIOAsyncChannelOutboundWriter<ByteBuffer>?
     /// The last output, for browsers that open the terminal later.
@@ -45,6 +48,8 @@ actor PageTerminal {
 
     deinit { program?.cancel() }
 
+    func use(language: String) { self.language = language }
+
     // MARK: The program
 
     /// Runs the program, or lets the first viewer start it.
@@ -78,7 +83,7 @@ actor PageTerminal {
     private func offerRestart() async {
         guard connect != nil else { return }
         isOver = true
-        await deliver(ByteBuffer(string: "\r\nThe connection has ended. Press Enter to connect again.\r\n"))
+        await deliver(ByteBuffer(string: "\r\n\(LessonMessage.disconnected[language])\r\n"))
     }
 
     func end() async {

@@ -22,8 +22,8 @@ struct MachineShells {
     }
 
     /// Returns ``connections(of:)`` that can be repeated, because the machine may be off, or not exist yet.
-    func all(of topology: Topology) -> [(machine: String, command: [String])] {
-        let script = "while :; do \"$@\"; printf '\\nThe connection has ended. Press Enter to connect again. '; read -r _; done"
-        return connections(of: topology).map { ($0, ["sh", "-c", script, "sh"] + $1) }
+    func all(of topology: Topology, language: String) -> [(machine: String, command: [String])] {
+        let script = #"message=$1; shift; while :; do "$@"; printf '\n%s ' "$message"; read -r _; done"#
+        return connections(of: topology).map { ($0, ["sh", "-c", script, "sh", LessonMessage.disconnected[language]] + $1) }
     }
 }

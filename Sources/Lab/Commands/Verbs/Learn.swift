@@ -92,7 +92,8 @@ struct Learn: LabVerb {
         let command =
             [MachineShells.program, "learn", "--inside-tmux", "--language", chosenLanguage] + shells.options + [found.file.path]
         try await LessonWindows(lab: workspace.name, folder: workspace.store.folder, language: chosenLanguage).run(
-            lesson: command, shells: shells.all(of: workspace.topology), environment: workspace.shellEnvironment)
+            lesson: command, shells: shells.all(of: workspace.topology, language: chosenLanguage),
+            environment: workspace.shellEnvironment)
         if Self.isFinished(workspace.topology, in: workspace.store) {
             try course.finish(workspace.name)
             if let next = course.lesson(after: workspace.name) { Terminal.print("The next lesson: lab learn \(next.name)") }
@@ -173,7 +174,8 @@ struct Learn: LabVerb {
     private func show(_ lesson: String) async throws {
         let workspace = try await options.workspace(lesson)
         var windows = LessonWindows(lab: workspace.name, folder: options.store.folder, language: chosenLanguage)
-        windows.shells = Dictionary(MachineShells(store: options.store).all(of: workspace.topology)) { $1 }
+        let shells = MachineShells(store: options.store).all(of: workspace.topology, language: chosenLanguage)
+        windows.shells = Dictionary(shells) { $1 }
         var screen = LessonScreen(workspace, language: chosenLanguage, windows: windows)
         try await screen.run()
         await windows.close()

@@ -2,7 +2,7 @@ import LabFile
 import MachineModel
 
 /// The messages for learners that `lab` has for every lesson.
-enum LessonMessage {
+package enum LessonMessage {
     /// Formats a text of a machine as code. It can neither end that, nor name a variable.
     static func code(_ text: some StringProtocol) -> String {
         "`" + VariableText.escaped(String(text.prefix(300)).printableLine.replacing("`", with: "'")) + "`"
@@ -16,6 +16,9 @@ enum LessonMessage {
         fr: "Les managers n'ont pas la majorité : le swarm ne répond donc à aucune question.")
     static let newMachines = LocalizedText(en: "Preparing the machines…", fr: "Préparation des machines…")
     static let solving = LocalizedText(en: "Doing the exercise…", fr: "Exercice en cours…")
+    package static let disconnected = LocalizedText(
+        en: "The connection has ended. Press Enter to connect again.",
+        fr: "La connexion est terminée. Appuyez sur Entrée pour vous reconnecter.")
 
     static func repeating(_ title: String) -> LocalizedText {
         .init(en: "Repeating: \(title)", fr: "Reprise de l'exercice : \(title)")

@@ -434,7 +434,10 @@ public actor LessonGuide {
         switch stage.phase {
         case .preparing(let isSlow):
             let isSecret = lab.topology.puzzles > 0 || lab.topology.isExam
-            view.phase = .preparing(isSlow && !isSecret && steps.indices.contains(stage.step) ? steps[stage.step].name : "")
+            // The names of steps exist only in the lesson's first language.
+            let isTranslated = lab.topology.languages.dropFirst().contains(where: language.hasPrefix)
+            let isNamed = isSlow && !isSecret && !isTranslated && steps.indices.contains(stage.step)
+            view.phase = .preparing(isNamed ? steps[stage.step].name : "")
         case .busy(let text): view.phase = .busy(wording.text(text))
         case .learning: view.phase = .learning
         case .done: view.phase = .done

@@ -156,6 +156,7 @@ x-checks: &healthy
       fi
       cat /etc/sysctl.d/*.conf | grep '^net.ipv4.ip_forward' | tail -n 1 | grep '= *0'
       grep -hs '^MTUBytes' /etc/systemd/network/*eth0.network.d/*.conf | grep -v '= *1500'
+      grep -Es '^[^#]*(DROP|mtu 1280|ip_forward=0)' /var/lib/boot2docker/bootlocal.sh
       echo examined
     expect: {stdout: examined}
     missing:

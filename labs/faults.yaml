@@ -109,16 +109,21 @@ steps:
     fault: {cut: manager-1}
     until: 2m
     check:
-      on: manager-2
-      run: docker node ls
-      expect:
-        table:
-          has:
-            - where: {HOSTNAME: manager-1}
-              cells: {STATUS: Down, MANAGER STATUS: Unreachable}
-            - where: {MANAGER STATUS: Leader}
-              cells: {HOSTNAME: '/manager-[23]/'}
-      missing: {en: The other managers have not elected a new leader yet., fr: Les autres managers n'ont pas encore élu de nouveau leader.}
+      - on: manager-1
+        run: systemctl is-active docker
+        missing:
+          en: Docker has stopped on `manager-1`. Start it, and cut only the connections.
+          fr: Docker est arrêté sur `manager-1`. Démarrez-le, et ne coupez que les connexions.
+      - on: manager-2
+        run: docker node ls
+        expect:
+          table:
+            has:
+              - where: {HOSTNAME: manager-1}
+                cells: {STATUS: Down, MANAGER STATUS: Unreachable}
+              - where: {MANAGER STATUS: Leader}
+                cells: {HOSTNAME: '/manager-[23]/'}
+        missing: {en: The other managers have not elected a new leader yet., fr: Les autres managers n'ont pas encore élu de nouveau leader.}
     mistakes:
       - {on: manager-1, run: lab fault cut manager-1, says: have not elected}
 
@@ -188,6 +193,7 @@ steps:
             - where: {MANAGER STATUS: /Leader|Reachable/}
               count: 3
       missing: {en: Not all machines are ready yet., fr: Toutes les machines ne sont pas encore prêtes.}
+    restartable: true
     mistakes:
       - {on: manager-1, run: lab fault heal, says: Not all machines}
 
@@ -216,11 +222,22 @@ steps:
         Un nœud qu'on n'entend pas est perdu : environ 15 secondes plus tard, il est `Down`.
     fault: {cut: worker-1, to: managers}
     until: 2m
-    check: &worker-down
-      on: manager-1
-      run: docker node ls
-      expect: {table: {has: [{where: {HOSTNAME: worker-1}, cells: {STATUS: Down}}]}}
-      missing: {en: The managers still wait for worker-1., fr: Les managers attendent encore worker-1.}
+    check:
+      - &worker-down
+        on: manager-1
+        run: docker node ls
+        expect: {table: {has: [{where: {HOSTNAME: worker-1}, cells: {STATUS: Down}}]}}
+        missing: {en: The managers still wait for worker-1., fr: Les managers attendent encore worker-1.}
+      # No answer comes back, so the worker has to count what arrives.
+      - on: host
+        run: |-
+          before=$(docker-machine ssh worker-1 nstat -asz IcmpInEchos)
+          docker-machine ssh manager-1 '! ping -c 1 -W 1 worker-1'
+          after=$(docker-machine ssh worker-1 nstat -asz IcmpInEchos)
+          test "$before" != "$after"
+        missing:
+          en: The packets of the managers have to reach `worker-1`, and only its own must be lost. `lab fault heal` lets you try again.
+          fr: Les paquets des managers doivent atteindre `worker-1`, et seuls les siens doivent se perdre. `lab fault heal` permet de réessayer.
     mistakes:
       - {on: manager-1, run: lab fault cut worker-1, says: still wait for worker-1}
     afterwards: &ends {en: "`lab` ends this fault before the next exercise.", fr: "`lab` met fin à cette panne avant l'exercice suivant."}
@@ -265,6 +282,7 @@ steps:
         run: sudo journalctl --quiet --unit docker --grep status=9/KILL
         missing: {en: The engine has not crashed yet., fr: Le moteur ne s'est pas encore arrêté.}
       - {service: web, replicas: 4}
+    restartable: true
     mistakes:
       - {on: worker-1, run: pkill dockerd, says: has not crashed}
 
@@ -291,9 +309,14 @@ steps:
         Le swarm signale le nœud comme `Down`. Ses conteneurs continuent, et répondent encore aux requêtes.
     fault: {pause: worker-1, process: docker}
     until: 2m
-    check: *worker-down
+    check:
+      - on: worker-1
+        run: ps -o state= -C dockerd
+        expect: {stdout: {contains: T}}
+        missing: {en: The engine of `worker-1` does not hang yet., fr: Le moteur de `worker-1` n'est pas encore figé.}
+      - *worker-down
     mistakes:
-      - {on: manager-1, run: lab fault pause worker-1, says: still wait for worker-1}
+      - {on: manager-1, run: lab fault pause worker-1, says: does not hang}
     afterwards: *ends
 
   - name: the worker still answers requests
@@ -338,12 +361,16 @@ steps:
     fault: {kill: [manager-2, manager-3]}
     until: 2m
     check:
-      on: manager-1
-      run: docker node ls
-      expect: {exit: nonzero}
-      missing: {en: There is still a majority., fr: Il y a encore une majorité.}
+      # The loss of the leader alone also makes `docker node ls` fail, until the election ends.
+      - on: manager-1
+        run: for name in manager-2 manager-3; do if ping -c 1 -W 2 $name >/dev/null; then echo $name; exit 1; fi; done
+        missing: {en: "`${output}` still runs.", fr: "`${output}` tourne encore."}
+      - on: manager-1
+        run: docker node ls
+        expect: {exit: nonzero}
+        missing: {en: There is still a majority., fr: Il y a encore une majorité.}
     mistakes:
-      - {on: manager-1, run: lab fault kill manager-2, says: still a majority}
+      - {on: manager-1, run: lab fault kill manager-2, says: "`manager-2` still runs"}
 
   - name: the remaining machines still answer some requests
     proof: true
@@ -372,7 +399,8 @@ steps:
         Dès que deux managers peuvent communiquer, ils élisent un leader, et le swarm est comme avant.
     fault: {start: [manager-2, manager-3]}
     until: 3m
-    check: *all-well
+    # A new leader takes some time to notice that a node is still missing.
+    check: [{node: manager-2, on: manager-2}, {node: manager-3}, *all-well]
     mistakes:
       - {on: manager-1, run: docker start manager-2, says: "`manager-2` is off"}
 

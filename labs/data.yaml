@@ -26,11 +26,11 @@ lesson:
     en: |
       * A local **volume** belongs to one node. Bind its service to that node, or use storage that all nodes share.
       * **Configs** and **secrets** belong to the swarm, and follow the tasks.
-      * They never change: create a new one, and exchange it under the same file name.
+      * They never change: create a new one, and mount it under the same file name.
     fr: |
       * Un **volume** local appartient à un nœud. Liez son service à ce nœud, ou utilisez un stockage partagé par tous.
       * Les **configs** et les **secrets** appartiennent au swarm, et suivent les tâches.
-      * Ils ne changent jamais : créez-en un nouveau, et échangez-le sous le même nom de fichier.
+      * Ils ne changent jamais : créez-en un nouveau, et montez-le sous le même nom de fichier.
 
 standIns: true
 strict: true
@@ -87,7 +87,7 @@ steps:
 
         Then look at http://${machine.manager-1.ip}:8080/.
       fr: |
-        # La première commande
+        # Le premier achat
         Écrivez une commande client dans le volume, en passant par le conteneur de `worker-1` :
 
         ${run}
@@ -142,7 +142,7 @@ steps:
         Un collègue vient de déplacer le service, et http://${machine.manager-1.ip}:8080/ n'affiche plus de commandes. Faites-les revenir.
     hint:
       en: ["Nothing is lost: `docker volume ls` on `worker-1`.", "Replace the constraint of the service, or roll the last update back."]
-      fr: ["Rien n'est perdu : `docker volume ls` sur `worker-1`.", "Échangez la contrainte du service, ou annulez la dernière mise à jour."]
+      fr: ["Rien n'est perdu : `docker volume ls` sur `worker-1`.", "Remplacez la contrainte du service, ou annulez la dernière mise à jour."]
     on: manager-1
     run: docker service update --detach --constraint-rm node.hostname==manager-1 --constraint-add node.hostname==worker-1 shop
     check: [*runs, *has-orders, {service: shop, nodes: worker-1}]

@@ -23,7 +23,7 @@ lesson:
   summary:
     en: |
       * A service is restarted when it ends. A **job** is done.
-      * An image that you build is only on that machine. The other nodes pull it from a **registry**, whose address begins its name.
+      * An image that you build is only on that machine. The other nodes pull it from a **registry**, whose address is at the start of the image's name.
     fr: |
       * Un service est relancé quand il se termine. Un **job** est achevé.
       * Une image que vous construisez n'est que sur cette machine. Les autres nœuds la tirent d'un **registre**, dont l'adresse figure au début du nom de l'image.

@@ -62,7 +62,7 @@ steps:
         # Une ligne parmi d'autres
         ![Les journaux vont des tâches à leur nœud, et le manager les rassemble. Prometheus demande ses métriques à chaque moteur](diagrams/monitoring.svg)
 
-        `billing` a une tâche sur chaque nœud. L'une de ses commandes n'a pas l'état `paid`. Écrivez la ligne de cette commande, et aucune
+        `billing` a une tâche sur chaque nœud. L'un des achats n'a pas l'état `paid`. Écrivez la ligne de cet achat, et aucune
         autre, dans le fichier `order.txt` de `manager-1`.
     hint:
       en: ["`docker logs` only knows the containers of its node. `docker service logs` asks all nodes.", "Errors go to the second output of a program. `2>&1` sends them into a pipe, too."]
@@ -79,7 +79,7 @@ steps:
       - on: manager-1
         run: grep paid order.txt
         expect: {exit: 1}
-        missing: {en: "`order.txt` also has orders that were paid.", fr: "`order.txt` contient aussi des commandes payées."}
+        missing: {en: "`order.txt` also has orders that were paid.", fr: "`order.txt` contient aussi des achats payés."}
     alternatives:
       - {run: docker service logs --raw billing 2>order.txt >/dev/null, undo: rm order.txt}
     mistakes:

@@ -159,7 +159,7 @@ steps:
         says: only stops complaining
         undo: docker service update --detach --env-add PASSWORD_FILE=/run/secrets/password pay
     afterwards:
-      en: "The tasks had **failed**: the program missed a file, said so in its log, and ended."
+      en: "The tasks had **failed**: the program did not find a file, said so in its log, and ended."
       fr: "Les tâches avaient **échoué** : il manquait un fichier au programme, qui l'a dit dans son journal et s'est arrêté."
 
   - name: create search

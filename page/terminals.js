@@ -157,7 +157,8 @@ class Screen {
     const style = getComputedStyle(document.documentElement);
     this.terminal = new Terminal({
       fontFamily: "ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace", fontSize: textSize() - 1, scrollback: 10000,
-      theme: { background: style.getPropertyValue("--terminal").trim() }, screenReaderMode: false,
+      // The default blue, which `docker build` uses, is hard to read on this background.
+      theme: { background: style.getPropertyValue("--terminal").trim(), blue: "#729FCF" }, screenReaderMode: false,
     });
     const fit = (this.fit = new FitAddon.FitAddon());
     this.terminal.loadAddon(fit);

@@ -191,6 +191,12 @@ steps:
         missing:
           en: "`shop` does not run. If it is gone, the swarm has lost its state: go back to the start of the exercise."
           fr: "`shop` ne tourne pas. S'il a disparu, le swarm a perdu son état : revenez au début de l'exercice."
+      # For a moment, the swarm still lists a task that has ended as running.
+      - &open
+        expect: {http: {url: "http://${machine.manager-1.ip}:8080/", contains: Shop 1}}
+        missing:
+          en: The shop does not answer at port 8080 yet. If that lasts, replace its task with `docker service update --force shop`.
+          fr: La boutique ne répond pas encore sur le port 8080. Si cela dure, remplacez sa tâche avec `docker service update --force shop`.
     alternatives:
       - run: docker swarm init --force-new-cluster
     accepts:
@@ -217,9 +223,11 @@ steps:
     mistakes:
       - {run: docker rm manager-2 spare, says: still lists `manager-2`}
 
+  # The task has to run first. If Docker restarts between the creation of a container and its start, the routing mesh leaves it out.
   - name: make the backup of last night
     on: manager-1
     run: |
+      curl --silent --fail --max-time 5 --retry 60 --retry-delay 1 --retry-all-errors --output /dev/null ${machine.manager-1.ip}:8080
       docker service inspect --format '{{.ID}}' shop
       sudo systemctl stop docker
       sudo tar czf last-night.tgz /var/lib/docker/swarm
@@ -260,6 +268,7 @@ steps:
         missing:
           en: This `shop` is a new service, not the one from the backup.
           fr: Ce `shop` est un nouveau service, pas celui de la sauvegarde.
+      - *open
     alternatives:
       - run: |-
           sudo systemctl stop docker

@@ -27,7 +27,8 @@ import Testing
 
     @Test(arguments: [(Fault.Verb.start, ["a", "b"]), (.kill, ["c"])])
     func `only a machine that is off can start, and only one that runs can fail`(verb: Fault.Verb, off: [String]) throws {
-        let all = SolutionVariant.all(of: Step(name: "", action: .fault(try Fault(verb, ["a", "b"]))), machines: ["a", "b", "c"])
+        let all = SolutionVariant.all(
+            of: Step(name: "", action: .fault(try Fault(verb, ["a", "b"]))), machines: ["a", "b", "c"])
         #expect(all.filter { $0.isPossible(whileOff: off) }.map(\.name) == ["without a", "without b"])
     }
 

@@ -108,6 +108,24 @@ def test_an_error_of_the_server_is_no_answer(page: Page, address: str) -> None:
         on_manager("docker service rm front")
 
 
+def test_a_checkpoint_is_no_outage(page: Page, address: str) -> None:
+    # The checkpoint has to last longer than a request.
+    on_manager("mkdir ballast && cd ballast && seq 60000 | xargs touch")
+    on_manager("docker service create --quiet --name steady -p 8085:80 whoami")
+    page.goto(address)
+    port = page.locator("#ports li", has_text=":8085")
+    try:
+        expect(port).to_contain_text("always answered")
+        start = time.time() * 1000
+        lab("checkpoint", "page", "slow")
+        end = time.time() * 1000
+        times = "all => all.map((block) => Number(block.dataset.time))"
+        eventually(lambda: max(port.locator("i").evaluate_all(times)) > end, PATIENCE / 1000)
+        assert not [sent for sent in port.locator("i.silence").evaluate_all(times) if start < sent < end]
+    finally:
+        on_manager("docker service rm steady && rm -r ballast")
+
+
 def test_terminals_survive_a_reload_and_a_new_server(page: Page, cluster: str) -> None:
     with serving("open", "--no-browser", cluster) as address:
         page.goto(address)

@@ -41,7 +41,7 @@ actor LivePage {
         let shells = shells + shells.compactMap(\.second)
         self.shells = shells
         editor = PageEditor(lab: lab)
-        ports = PortMonitor(publishingTo: state)
+        ports = PortMonitor(lab, publishingTo: state)
         self.options = options
         self.state = state
         language = options.language

@@ -15,6 +15,7 @@ actor PortMonitor {
         var machines: [String]
     }
 
+    private let lab: Workspace
     private let state: PageState
     private var entries: [Int: Entry] = [:]
     private var addresses: [String: String] = [:]
@@ -31,7 +32,7 @@ actor PortMonitor {
     /// The time after a port's first answer in which other nodes may still open it.
     private static let opening = Duration.seconds(5)
 
-    init(publishingTo state: PageState) { self.state = state }
+    init(_ lab: Workspace, publishingTo state: PageState) { (self.lab, self.state) = (lab, state) }
 
     func update(_ live: LiveLab) {
         (tasks, lastChange) = (live.tasks, .now)
@@ -50,7 +51,7 @@ actor PortMonitor {
             answers = answers.filter { doors.contains($0.key) }
             lastRequests = lastRequests.filter { doors.contains($0.key) }
             firstAnswers = firstAnswers.filter { entries[$0.key] != nil }
-            if await state.hasClients {
+            if await state.hasClients, !lab.store.isSavingMachines(lab.name) {
                 let longAgo = SuspendingClock.now - .seconds(3600)
                 let due = doors.sorted { lastRequests[$0] ?? longAgo < lastRequests[$1] ?? longAgo }.prefix(Self.maxRequests)
                 await withTaskGroup(of: Void.self) { group in for door in due { group.addTask { await self.ask(door) } } }
@@ -78,6 +79,8 @@ actor PortMonitor {
         guard let address = addresses[door.machine] else { return }
         lastRequests[door] = .now
         let answer = await PortWatch(port: door.port).ask(address)
+        // A checkpoint is no outage of the service.
+        if answer.duration == nil, lab.store.isSavingMachines(lab.name) { return }
         if answer.duration != nil, firstAnswers[door.port] == nil { firstAnswers[door.port] = .now }
         // A service that is still starting is not silent.
         let isOpen = firstAnswers[door.port].map { .now - $0 > Self.opening } ?? false

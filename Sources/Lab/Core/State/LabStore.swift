@@ -92,9 +92,19 @@ public struct LabStore: Sendable {
     /// Waits for the lock that keeps faults, which share it, apart from a checkpoint, in which the machines stand still.
     func lockMachines(_ name: String, isShared: Bool) async throws -> LabLock {
         try makeFolder()
-        let file = folder.appending(path: ".\(name).machines.lock")
+        let file = machinesLockFile(name)
         return try await LabLock.waiting(limit: .seconds(600), for: { try LabLock(file, lab: name, isShared: isShared) })
     }
+
+    /// Returns true while any process saves a checkpoint, for which the machines stand still.
+    package func isSavingMachines(_ name: String) -> Bool {
+        guard FileManager.default.fileExists(atPath: machinesLockFile(name).path) else { return false }
+        let lock = try? LabLock(machinesLockFile(name), lab: name, isShared: true)
+        lock?.release()
+        return lock == nil
+    }
+
+    private func machinesLockFile(_ name: String) -> URL { folder.appending(path: ".\(name).machines.lock") }
 
     /// The name of the lab that a machine belongs to.
     public func owner(of machine: String) -> String? {

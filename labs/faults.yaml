@@ -248,8 +248,9 @@ steps:
   - name: the worker is ready
     on: manager-2
     run: docker node ls
-    until: 1m
-    expect: {table: {has: [{cells: {STATUS: Ready}, count: 4}]}}
+    until: 3m
+    # The next exercise is about the worker's container, so it has to be back.
+    expect: {table: {has: [{cells: {STATUS: Ready}, count: 4}]}, services: {web: 4}}
 
   # ---- Programs
   - name: kill the engine of the worker
@@ -281,6 +282,10 @@ steps:
       - on: worker-1
         run: sudo journalctl --quiet --unit docker --grep status=9/KILL
         missing: {en: The engine has not crashed yet., fr: Le moteur ne s'est pas encore arrêté.}
+      # The managers count the old container until the engine is back, so only the worker can tell.
+      - on: worker-1
+        run: docker ps --quiet --filter name=web | grep . && curl --silent --fail --max-time 2 http://127.0.0.1:8080/
+        missing: {en: "`worker-1` has no new container of `web` yet.", fr: "`worker-1` n'a pas encore de nouveau conteneur de `web`."}
       - {service: web, replicas: 4}
     restartable: true
     mistakes:

@@ -114,11 +114,11 @@ steps:
         Une fois une nouvelle tâche démarrée, le swarm la surveille pendant la **période de surveillance** (monitor), de 5 secondes par
         défaut. Une version plante au bout d'une minute. Que se passe-t-il ?
     answers:
-      - text: {en: The swarm pauses the update., fr: Le swarm suspend la mise à jour.}
-        why: {en: "No. By then, the update has long been complete.", fr: "Non. La mise à jour est alors terminée depuis longtemps."}
       - text: {en: "The update succeeds, and all tasks crash again and again.", fr: "La mise à jour réussit, et toutes les tâches plantent sans cesse."}
         right: true
         why: {en: "Yes. Only a failure within the period counts for the update.", fr: "Oui. Seul un échec pendant cette période compte pour la mise à jour."}
+      - text: {en: The swarm pauses the update., fr: Le swarm suspend la mise à jour.}
+        why: {en: "No. By then, the update has long been complete.", fr: "Non. La mise à jour est alors terminée depuis longtemps."}
 
   - name: watch for longer
     text:

@@ -128,13 +128,13 @@ steps:
 
         Pourquoi un plantage fait-il perdre une nouvelle commande ?
     answers:
-      - text: {en: The new task has got a new volume., fr: La nouvelle tâche a reçu un nouveau volume.}
-        why: {en: "No. It runs on the same node, so it has the same volume.", fr: "Non. Elle tourne sur le même nœud, et a donc le même volume."}
       - text: {en: The order was only in Valkey's memory., fr: La commande n'était que dans la mémoire de Valkey.}
         right: true
         why:
           en: Yes. By default, Valkey and Redis save a single change only after an hour, or when they shut down.
           fr: Oui. Par défaut, Valkey et Redis ne sauvegardent un changement isolé qu'au bout d'une heure, ou à leur arrêt.
+      - text: {en: The new task has got a new volume., fr: La nouvelle tâche a reçu un nouveau volume.}
+        why: {en: "No. It runs on the same node, so it has the same volume.", fr: "Non. Elle tourne sur le même nœud, et a donc le même volume."}
       - text: {en: The swarm empties the volume of a failed task., fr: Le swarm vide le volume d'une tâche en échec.}
         why: {en: "No. The swarm never touches the files of a named volume.", fr: "Non. Le swarm ne touche jamais aux fichiers d'un volume nommé."}
 

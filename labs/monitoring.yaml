@@ -123,11 +123,11 @@ steps:
         # Une question
         Quelqu'un supprime un service qui a planté. Où sont ses journaux à présent ?
     answers:
-      - text: {en: On the managers., fr: Sur les managers.}
-        why: {en: "No. Managers only pass logs on.", fr: "Non. Les managers ne font que les transmettre."}
       - text: {en: They are gone., fr: Ils ont disparu.}
         right: true
         why: {en: "Yes. The files of `json-file` end with their containers.", fr: "Oui. Les fichiers de `json-file` disparaissent avec leurs conteneurs."}
+      - text: {en: On the managers., fr: Sur les managers.}
+        why: {en: "No. Managers only pass logs on.", fr: "Non. Les managers ne font que les transmettre."}
 
   - name: another log driver
     text:

@@ -278,10 +278,10 @@ steps:
         # Une question
         Pourquoi `worker-1` est-il resté `Ready` tout ce temps ?
     answers:
-      - text: {en: The managers need a few minutes to notice., fr: Les managers mettent quelques minutes à s'en apercevoir.}
-        why: {en: "No. They would never have noticed.", fr: "Non. Ils ne s'en seraient jamais aperçus."}
       - text: {en: It reports to the managers at port 2377., fr: Il donne de ses nouvelles aux managers sur le port 2377.}
         right: true
         why: {en: "Yes. `Ready` says nothing about the containers' packets.", fr: "Oui. `Ready` ne dit rien des paquets des conteneurs."}
+      - text: {en: The managers need a few minutes to notice., fr: Les managers mettent quelques minutes à s'en apercevoir.}
+        why: {en: "No. They would never have noticed.", fr: "Non. Ils ne s'en seraient jamais aperçus."}
       - text: {en: A node is ready as long as a task runs on it., fr: Un nœud est prêt tant qu'une tâche y tourne.}
         why: {en: "No. An empty node is ready, too.", fr: "Non. Un nœud vide est prêt, lui aussi."}

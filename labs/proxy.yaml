@@ -142,13 +142,13 @@ steps:
         # Une question
         Dans `docker service logs proxy`, chaque requête commence par une adresse. À qui appartient-elle ?
     answers:
-      - text: {en: The customer's., fr: Au client.}
-        why: {en: "No. Compare it with the addresses of the machines.", fr: "Non. Comparez-la aux adresses des machines."}
       - text: {en: "A node's, in the network `ingress`.", fr: "À un nœud, dans le réseau `ingress`."}
         right: true
         why:
           en: Yes. The routing mesh replaces the sender. A proxy that needs the customer's address publishes its port in the mode `host`.
           fr: Oui. Le routing mesh remplace l'expéditeur. Un proxy qui a besoin de l'adresse du client publie son port en mode `host`.
+      - text: {en: The customer's., fr: Au client.}
+        why: {en: "No. Compare it with the addresses of the machines.", fr: "Non. Comparez-la aux adresses des machines."}
 
   - name: renew the certificate
     text:

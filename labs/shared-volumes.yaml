@@ -130,11 +130,11 @@ steps:
         # Une question
         `nas` est privé de courant. Que fait le swarm ?
     answers:
-      - text: {en: It falls back to a copy on each node., fr: Il se rabat sur une copie présente sur chaque nœud.}
-        why: {en: "No. There is no copy.", fr: "Non. Il n'y a pas de copie."}
       - text: {en: "Nothing: the tasks hang, and still count as running.", fr: "Rien : les tâches se figent, et comptent toujours comme en marche."}
         right: true
         why: {en: "Yes. They wait for the server, on all nodes at once. Only a health check would show it.", fr: "Oui. Elles attendent le serveur, sur tous les nœuds à la fois. Seul un test de santé le révélerait."}
+      - text: {en: It falls back to a copy on each node., fr: Il se rabat sur une copie présente sur chaque nœud.}
+        why: {en: "No. There is no copy.", fr: "Non. Il n'y a pas de copie."}
 
   - name: whether a database can have two replicas
     text:

@@ -198,11 +198,11 @@ steps:
     answers:
       - text: {en: It is removed., fr: Il est supprimé.}
         why: {en: "No. Docker does not remove anything unless you ask for it.", fr: "Non. Docker ne supprime rien sans qu'on le lui demande."}
+      - text: {en: The deployment fails., fr: Le déploiement échoue.}
+        why: {en: "No. The file is valid.", fr: "Non. Le fichier est valide."}
       - text: {en: It goes on running., fr: Il continue de tourner.}
         right: true
         why: {en: "Yes. A deployment only creates and updates.", fr: "Oui. Un déploiement ne fait que créer et mettre à jour."}
-      - text: {en: The deployment fails., fr: Le déploiement échoue.}
-        why: {en: "No. The file is valid.", fr: "Non. Le fichier est valide."}
 
   - name: a colleague has left a service behind
     on: manager-1

@@ -133,6 +133,10 @@ def test_a_class_learns_and_its_trainer_helps(page: Page, school: School) -> Non
     expect(own).to_contain_text("engine-one")
     expect(own).to_contain_text("in a class, docker-machine create has these options")
     expect(follower.get_by_role("tab", name="this computer")).to_have_attribute("aria-selected", "true")
+    # The advice of a command is allowed there, too.
+    page.locator('[data-terminal="host"]').click()
+    page.keyboard.type("$(lab fault pause one --process docker | sed -n 's/.*or with: //p' | grep . || echo false); echo healed=$?\n")
+    expect(own).to_contain_text("healed=0")
     # This student had finished the first exercise on another host.
     expect(linus).to_contain_text("2/2 Read")
 

@@ -120,7 +120,7 @@ public struct LabWatch: Sendable {
                 return await findOtherSwarms(&view, running)
             } catch  where "\(error)".contains("does not have a leader") {
                 state = .withoutQuorum
-            } catch  where "\(error)".contains("Worker nodes can't be used") {
+            } catch  where "\(error)".contains("Worker nodes can't be used") || "\(error)".contains("needs to be unlocked") {
                 if state == .none { state = .unreachable }
             } catch is APIError {
                 // The machine is in no swarm.
@@ -130,7 +130,7 @@ public struct LabWatch: Sendable {
             }
         }
         if state == .none {
-            for index in view.machines.indices { view.machines[index].node = nil }
+            view.assign([])
             (view.services, view.tasks) = ([], [])
         }
         view.swarm = state
@@ -138,7 +138,7 @@ public struct LabWatch: Sendable {
 
     /// Notes the state of machines that the swarm does not know, because they may have one of their own.
     private func findOtherSwarms(_ view: inout LiveLab, _ running: [String]) async {
-        let outside = view.machines.filter { $0.node?.isReady != true && running.contains($0.name) }.map(\.name)
+        let outside = view.machines.filter { $0.node == nil && running.contains($0.name) }.map(\.name)
         let states = await SwarmView.ask(outside, of: lab.fleet) { client in
             try await withTimeout(.seconds(1)) { try await client.availability() ?? "" }
         }

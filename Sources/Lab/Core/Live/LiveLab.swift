@@ -73,10 +73,12 @@ public struct LiveLab: Sendable, Equatable {
             let (name, address) = (machines[index].name, machines[index].machine?.address)
             let candidates = nodes.filter { $0.hostname == name }
             // A node that has left and joined again is there twice.
-            machines[index].node =
+            let node =
                 nodes.first { address != nil && $0.isReady && $0.address == address } ?? candidates.first { $0.isReady }
                 ?? candidates.first
-            if let node = machines[index].node { machines[index].role = node.role }
+            // A machine that has not joined yet keeps the role that its lab gives it.
+            if node != nil || machines[index].node != nil { machines[index].role = node?.role ?? .none }
+            machines[index].node = node
         }
     }
 }

@@ -47,6 +47,32 @@ struct LabWatchTests {
         #expect(await states.contains { $0.machines[1].machine?.state == .stopped })
     }
 
+    @Test(arguments: [
+        (nil, LiveLab.Swarm.ready, ["manager", "none"]),
+        ("This node is not a swarm manager.", .none, ["none", "none"]),
+        ("Swarm is encrypted and needs to be unlocked before it can be used.", .unreachable, ["manager", "worker"]),
+    ])
+    func `a machine has a role for as long as it is a node`(refusal: String?, swarm: LiveLab.Swarm, roles: [String]) async throws
+    {
+        let lab = LabFixture()
+        defer { lab.end() }
+        let file = "name: one\nmanagers: 1\nworkers: 1\n"
+        _ = try await lab.up(file)
+        let workspace = try lab.workspace(file)
+        let (states, sink) = AsyncStream<LiveLab>.makeStream()
+        let watch = Task { try await LabWatch(workspace).run { sink.yield($0) } }
+        defer { watch.cancel() }
+        let worker = try #require(await states.first { $0.swarm == .ready }?.machines[1].node)
+        if let refusal {
+            lab.fleet.state.withLock { $0.beforeConnection = { throw APIError(503, refusal) } }
+        } else {
+            try await lab.fleet.swarm(of: "manager-1").removeNode(worker.id, force: true)
+        }
+        let changed = try #require(await states.first { $0.swarm != .ready || $0.machines[1].node == nil })
+        #expect(changed.swarm == swarm)
+        #expect(changed.machines.map(\.role.rawValue) == roles)
+    }
+
     @Test func `tasks that have failed are shown for a while`() {
         func task(_ id: String, desired: String, age: Double) -> SwarmTask {
             let end = Timestamp(nanoseconds: Int64((1000 - age) * 1e9))

@@ -37,7 +37,7 @@ lesson:
       | `api` | une par worker | `db`, un mot de passe |
       | `db` | 1 | son volume avec les commandes |
 
-      Réparez la cause. Gardez tous les nœuds, tous les services et les commandes.
+      Réparez la cause. Gardez tous les nœuds, tous les services et les commandes des clients.
   summary:
     en: |
       Work from the outside in: `docker node ls`, `docker service ls`, `docker service ps --no-trunc`, `docker service logs`, and then the
@@ -106,7 +106,7 @@ x-hints: &hints
   en:
     - "Are all nodes and all tasks there? `docker node ls`, `docker service ls`"
     - "What do the tasks say? `docker service ps --no-trunc web api db`, `docker service logs --tail 20 web`"
-    - "If all of that looks well, ask each node with `curl`, and compare the machines: firewall, network card, `docker info`."
+    - "If all of that looks fine, ask each node with `curl`, and compare the machines: firewall, network card, `docker info`."
     - "If it works, but would not for long: what does a machine load when it starts? See `/etc/iptables`, `/etc/sysctl.d` and `/etc/systemd/network`."
   fr:
     - "Tous les nœuds et toutes les tâches sont-ils là ? `docker node ls`, `docker service ls`"
@@ -222,7 +222,7 @@ steps:
         **The cause.** The firewall of `${worker}` dropped UDP port 4789, which carries the overlay networks.
         The unit `firewall` loads that rule from `/etc/iptables/rules.v4` at each start.
 
-        **The shortest way.** All nodes and tasks look well, but requests between nodes fail: compare `sudo iptables -S INPUT`.
+        **The shortest way.** All nodes and tasks look fine, but requests between nodes fail: compare `sudo iptables -S INPUT`.
       fr: |
         **La cause.** Le pare-feu de `${worker}` bloquait le port UDP 4789, qui transporte les réseaux overlay.
         L'unité `firewall` charge cette règle depuis `/etc/iptables/rules.v4` à chaque démarrage.
@@ -355,12 +355,12 @@ steps:
         says: still in the saved settings
     afterwards:
       en: |
-        **The cause.** The card of `${worker}` had an MTU of 1280, all others 1500. Full packets of the overlay networks did not fit.
+        **The cause.** The network interface of `${worker}` had an MTU of 1280, all others 1500. Full packets of the overlay networks did not fit.
         A file `mtu.conf` in `/etc/systemd/network` sets it at each start.
 
         **The shortest way.** Small answers arrive and large ones do not: compare `ip link show eth0` on all nodes.
       fr: |
-        **La cause.** La carte de `${worker}` avait un MTU de 1280, toutes les autres de 1500. Les paquets pleins des réseaux overlay n'y
+        **La cause.** La carte réseau de `${worker}` avait un MTU de 1280, toutes les autres de 1500. Les paquets pleins des réseaux overlay n'y
         passaient pas. Un fichier `mtu.conf` dans `/etc/systemd/network` le règle à chaque démarrage.
 
         **Le plus court chemin.** Les petites réponses arrivent, les grandes non : comparez `ip link show eth0` sur tous les nœuds.

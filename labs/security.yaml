@@ -65,10 +65,10 @@ steps:
 
         Make it worthless.
       fr: |
-        # Un jeton dans un chat
+        # Un jeton divulgué
         ![Un jeton fait entrer un nœud. Les certificats protègent les connexions des nœuds, la clé de déverrouillage les disques des managers](diagrams/security.svg)
 
-        Un collègue a collé ceci dans un chat public :
+        Un collègue a collé ceci dans une discussion publique :
 
         ```
         ${leaked}

@@ -81,13 +81,13 @@ steps:
     text:
       en: |
         # Three more
-        Create `node-02`, `node-03` and `node-04` in the same way.
+        Create `node-02` in the same way. `node-03` and `node-04` come next.
       fr: |
         # Encore trois
-        Créez `node-02`, `node-03` et `node-04` de la même façon.
+        Créez `node-02` de la même façon. `node-03` et `node-04` suivront.
     hint:
       en: ['The arrow keys bring the last command back.', 'Or let the shell repeat it: `for name in …; do …; done`']
-      fr: ['Les flèches ramènent la dernière commande.', 'Ou laissez le shell la répéter : `for name in …; do …; done`']
+      fr: ['La flèche ↑ rappelle la dernière commande.', 'Ou laissez le shell la répéter : `for name in …; do …; done`']
     on: host
     run: docker-machine create -d virtualbox node-02
     timeout: 15m
@@ -107,10 +107,10 @@ steps:
     text:
       en: |
         # The third
-        `node-03` and `node-04` are still missing.
+        Now create `node-03`.
       fr: |
         # La troisième
-        Il manque encore `node-03` et `node-04`.
+        Créez maintenant `node-03`.
     hint: {en: Only the name changes., fr: Seul le nom change.}
     on: host
     run: docker-machine create -d virtualbox node-03

@@ -116,10 +116,10 @@ steps:
     text:
       en: |
         # The other one
-        Now it is the turn of `worker-1`. Prepare it for its upgrade, so that the shop keeps running.
+        Now it is the turn of `worker-1`. Prepare it for its upgrade, during which the shop has to run.
       fr: |
         # Au tour de l'autre
-        C'est maintenant le tour de `worker-1`. Préparez-le pour sa mise à niveau, de sorte que la boutique continue de tourner.
+        C'est maintenant le tour de `worker-1`. Préparez-le pour sa mise à niveau, pendant laquelle la boutique doit tourner.
     hint: {en: "Its tasks need a node that takes them.", fr: "Ses tâches ont besoin d'un nœud qui les accepte."}
     on: manager-1
     run: |-
@@ -130,6 +130,11 @@ steps:
       - run: docker node update --availability active manager-1 && docker node update --availability pause worker-1 && docker service update --force shop && docker node update --availability drain worker-1
     mistakes:
       - {run: docker node update --availability drain worker-1, says: no suitable node}
+    afterwards:
+      en: A drain stops all tasks of a node at once. If a service has no others, it is away for some seconds. To avoid that, spread it first.
+      fr: >-
+        Vider un nœud arrête toutes ses tâches à la fois. Un service qui n'en a pas d'autres est absent quelques secondes. Pour l'éviter,
+        répartissez-le d'abord.
 
   - name: upgrade the worker
     text:

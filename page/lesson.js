@@ -2,7 +2,7 @@
 import { ask } from "./dialogs.js";
 import { element, fill } from "./elements.js";
 import { say } from "./phrases.js";
-import { blocks, words } from "./text.js";
+import { blocks, code, words } from "./text.js";
 
 /**
  * The value "lesson", as PageEntries.Lesson describes it.
@@ -129,7 +129,7 @@ export class Lesson {
     const label = command.terminal ? say("runOn", this.terminals.label(command.terminal)) : say("run");
     const isPossible = !command.terminal || this.terminals.has(command.terminal);
     return element("div", { className: "command" },
-      element("pre", {}, command.text),
+      element("pre", {}, code(command.text)),
       element("button", { disabled: !isPossible, onclick: () => this.terminals.run(command.terminal, command.text, command.interrupts) }, `${label} ⏎`));
   }
 

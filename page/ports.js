@@ -78,7 +78,7 @@ function drawPort(row, { port, isHostMode, doors }) {
   const text = doors.every((door) => isSilent(door) || !door.answers.length) ? say("silent")
     : silent ? say("silentNodes", silent, doors.length)
     : errors.length ? say("errorNodes", errors[0], errors.length, doors.length)
-    : silence ? say("outage", `${(silence / 1000).toFixed(1)} s`) : say("steady");
+    : silence ? say("outage", `${(silence / 1000).toLocaleString(document.documentElement.lang, { maximumFractionDigits: 1 })} s`) : say("steady");
   result.textContent = isHostMode ? `host · ${text}` : text;
   result.className = silence ? "silence" : "";
   const create = () => element("span", { className: "door" }, link(), element("span", { className: "strip", role: "img" }));

@@ -46,6 +46,20 @@ export function words(markdown, context = { picture: () => undefined, link: (add
   return build(marked.parseInline(markdown), context);
 }
 
+/** The length of the longest code that a narrow column can keep in one line. */
+const maxUnbroken = 30;
+
+/**
+ * Elements for code. No line ends at the hyphen of an option or a name, where readers would type a space.
+ *
+ * @param {string} text
+ * @returns {(Node | string)[]}
+ */
+export function code(text) {
+  const isFragile = (/** @type {string} */ word) => word.includes("-") && word.length <= maxUnbroken;
+  return text.split(/([\s=]+)/).map((word) => (isFragile(word) ? element("span", { className: "short" }, word) : word));
+}
+
 /**
  * @param {string} html
  * @param {Context} context
@@ -61,7 +75,7 @@ function build(html, context) {
  */
 function children(parent, context) {
   return [...parent.childNodes].flatMap((node) => {
-    if (node.nodeType === Node.TEXT_NODE) return [parent instanceof Element && parent.closest("pre, code") ? node.textContent : unbreakable(node.textContent)];
+    if (node.nodeType === Node.TEXT_NODE) return parent instanceof Element && parent.closest("pre, code") ? code(node.textContent) : [unbreakable(node.textContent)];
     return node instanceof Element && !hidden.has(node.localName) ? copy(node, context) : [];
   });
 }
@@ -89,8 +103,7 @@ function copy(node, context) {
   if (name === "a") return link(node.getAttribute("href") ?? "", content, context);
   if (!known.has(name)) return content;
   const copied = element(name, {}, content);
-  // A line must not end at the hyphen of an option or a name.
-  if (name === "code" && node.textContent.length <= 30) copied.className = "short";
+  if (name === "code" && node.textContent.length <= maxUnbroken) copied.className = "short";
   if (name === "ol") copied.start = Number(node.getAttribute("start") ?? 1);
   if (name === "details") copied.open = node.hasAttribute("open");
   return [copied];

@@ -38,6 +38,16 @@ def test_a_text_has_pictures_tables_and_folded_sections(lesson: Locator) -> None
     expect(lesson.locator("aside code")).to_have_text("--replicas 2")
 
 
+def test_an_option_stays_in_one_line_in_any_column(lesson: Locator) -> None:
+    broken_at = """(command) => Array.from({ length: 300 }, (_, index) => 150 + index).filter((width) => {
+      command.style.width = `${width}px`;
+      getSelection().collapse(command);
+      if (!window.find("--publish")) return true;
+      return new Set([...getSelection().getRangeAt(0).getClientRects()].map((box) => box.top)).size > 1;
+    })"""
+    assert lesson.locator(".command pre").evaluate(broken_at) == []
+
+
 def test_a_text_runs_nothing(page: Page, lesson: Locator) -> None:
     expect(lesson).to_contain_text("A link and <token> are only text")
     expect(lesson.locator("a, script, details button")).to_have_count(0)

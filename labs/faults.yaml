@@ -182,20 +182,25 @@ steps:
         `manager-1` suit le nouveau leader, et ne retrouve pas son ancien rôle.
     fault: {heal: manager-1}
     until: 1m
-    check: &all-well
-      on: manager-2
-      run: docker node ls
-      expect:
-        table:
-          has:
-            - cells: {STATUS: Ready}
-              count: 4
-            - where: {MANAGER STATUS: /Leader|Reachable/}
-              count: 3
-      missing: {en: Not all machines are ready yet., fr: Toutes les machines ne sont pas encore prêtes.}
+    check:
+      # Its connection to the leader alone would make it look healthy.
+      - on: manager-1
+        run: for name in manager-2 manager-3 worker-1; do ping -c 1 -W 2 $name >/dev/null || { echo $name; exit 1; }; done
+        missing: {en: "`manager-1` does not reach `${output}` yet.", fr: "`manager-1` n'atteint pas encore `${output}`."}
+      - &all-well
+        on: manager-2
+        run: docker node ls
+        expect:
+          table:
+            has:
+              - cells: {STATUS: Ready}
+                count: 4
+              - where: {MANAGER STATUS: /Leader|Reachable/}
+                count: 3
+        missing: {en: Not all machines are ready yet., fr: Toutes les machines ne sont pas encore prêtes.}
     restartable: true
     mistakes:
-      - {on: manager-1, run: lab fault heal, says: Not all machines}
+      - {on: manager-1, run: lab fault heal, says: does not reach `manager-2`}
 
   # ---- A connection that works in one direction
   - name: nobody hears the worker

@@ -13,6 +13,7 @@ lesson:
   order: 440
   level: advanced
   duration: 25m
+  restartable: true
   goals:
     en: |
       * Understand the tutorials from before swarm mode.
@@ -105,6 +106,12 @@ steps:
       - manager for consul
       - without -h consul
       - manager for consul (2)
+    # Its container has no restart policy.
+    afterRestart: &consul
+      on: consul
+      run: docker start $(docker ps --all --latest --quiet --filter ancestor=progrium/consul) && curl -s 127.0.0.1:8500/v1/status/leader
+      expect: {stdout: {contains: ':8300"'}}
+      until: 1m
     mistakes:
       - {run: docker $(docker-machine config consul) run --rm progrium/consul --help, says: does not answer on port 8500}
 
@@ -150,6 +157,7 @@ steps:
         missing: {en: The manager does not listen on port 4000., fr: Le manager n'écoute pas sur le port 4000.}
       - expect: {http: {url: 'http://${machine.consul.ip}:8500/v1/kv/?keys', contains: '${machine.manager.ip}:2376', timeout: 5s}}
         missing: {en: Consul does not know the engine of `manager`., fr: Consul ne connaît pas le moteur de `manager`.}
+    afterRestart: *consul
     mistakes:
       - {run: docker-machine create -d virtualbox --swarm --swarm-master manager, says: No manager runs}
 
@@ -183,6 +191,7 @@ steps:
     alternatives:
       - run: docker-machine create --swarm --swarm-discovery=consul://${machine.consul.ip}:8500 --engine-label disk=ssd -d virtualbox node1
         undo: docker-machine rm -y node1
+    afterRestart: *consul
     mistakes:
       - {run: docker-machine create -d virtualbox --swarm node1, says: has not registered}
 
@@ -210,6 +219,9 @@ steps:
     alternatives:
       - run: docker-machine create --swarm --swarm-discovery=consul://${machine.consul.ip}:8500 --engine-label disk=ssd -d virtualbox node2
         undo: docker-machine rm -y node2
+    afterRestart: &cluster
+      - *consul
+      - {on: host, run: docker $(docker-machine config --swarm manager) info, expect: {stdout: {lines: {exactly: 3, matching: Healthy}}}, until: 3m}
     mistakes:
       - {run: docker-machine create -d virtualbox node1, says: has not registered}
 
@@ -257,6 +269,7 @@ steps:
       missing: {en: Your shell does not talk to the cluster yet., fr: Votre shell ne s'adresse pas encore au cluster.}
     accepts:
       - without command 2
+    afterRestart: *cluster
     mistakes:
       - {run: eval $(docker-machine env manager), says: does not talk to the cluster}
 
@@ -312,6 +325,7 @@ steps:
     alternatives:
       - run: docker run --name hello hello-world
         undo: docker rm hello
+    afterRestart: *cluster
     mistakes:
       - {on: consul, run: docker run hello-world, says: has run in the cluster}
 
@@ -368,6 +382,7 @@ steps:
     accepts:
       - without -a
       - without command 2
+    afterRestart: *cluster
     mistakes:
       - {run: "docker run --name there -e constraint:node==node2 busybox hostname", says: on node1, undo: docker rm there}
       - {on: node1, run: docker run --name there busybox hostname, says: only by chance, undo: docker rm there && sleep 2}
@@ -438,6 +453,7 @@ steps:
       - on: node2
         run: sudo iptables -F INPUT
         undo: sudo iptables -I INPUT -p tcp --dport 2376 -j DROP
+    afterRestart: *cluster
     mistakes:
       - {on: node1, run: sudo iptables -D INPUT -p tcp --dport 2376 -j DROP, says: still blocks}
 

@@ -60,14 +60,26 @@ steps:
         ${run}
     on: manager-1
     run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli rpush orders "3 books"
-    check: &has-order
-      on: manager-1
-      run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli llen orders
-      expect: {stdout: {pattern: '^[1-9]'}}
-      missing: {en: The list `orders` is empty., fr: La liste `orders` est vide.}
-    restartable: false
+    check:
+      - &has-order
+        on: manager-1
+        run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli llen orders
+        expect: {stdout: {pattern: '^[1-9]'}}
+        missing: &no-order {en: The list `orders` is empty., fr: La liste `orders` est vide.}
+      - on: manager-1
+        run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli --csv lrange orders 0 99 | sed 's/","/" "/g'
+        capture: {orders: {whole: true}}
+        missing: *no-order
     accepts:
       - "\"4 books\" for \"3 books\""
+    afterRestart:
+      on: manager-1
+      run: docker exec --interactive $(docker ps --quiet --filter name=orders) valkey-cli
+      input: |
+        del orders
+        rpush orders ${orders}
+      expect: {stdout: {pattern: '^[1-9]'}}
+      until: 2m
     mistakes:
       - {run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli rpush order "3 books", says: is empty}
 
@@ -93,9 +105,9 @@ steps:
           en: The last task of `orders` was not killed. `docker stop` and an update give it time to save its data.
           fr: La dernière tâche de `orders` n'a pas été tuée. `docker stop` et une mise à jour lui laissent le temps de sauvegarder.
       - &runs {service: orders}
-    restartable: false
     alternatives:
       - run: docker rm --force $(docker ps --quiet --filter name=orders)
+    afterRestart: &answers {on: manager-1, run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli ping, until: 2m}
     mistakes:
       - run: docker service update --quiet --force orders
         says: was not killed
@@ -205,11 +217,11 @@ steps:
         missing:
           en: The running task has taken the order itself. Kill it, so that its successor has to find the order.
           fr: La tâche en marche a pris la commande elle-même. Tuez-la, pour que la suivante doive retrouver la commande.
-    restartable: false
     alternatives:
       - run: docker exec $(docker ps -q -f name=orders) valkey-cli lpush orders lamp && sudo pkill -KILL -x valkey-server
     accepts:
       - "\"3 pens\" for \"2 pens\""
+    afterRestart: *answers
     mistakes:
       - run: docker exec $(docker ps --quiet --filter name=orders) valkey-cli rpush orders "1 lamp"
         says: was not killed

@@ -13,6 +13,7 @@ lesson:
   order: 230
   level: advanced
   duration: 25m
+  restartable: true
   goals:
     en: |
       * See what a swarm does when connections, programs and machines fail.
@@ -124,6 +125,13 @@ steps:
               - where: {MANAGER STATUS: Leader}
                 cells: {HOSTNAME: '/manager-[23]/'}
         missing: {en: The other managers have not elected a new leader yet., fr: Les autres managers n'ont pas encore élu de nouveau leader.}
+    # A manager that starts alone gets no task.
+    afterRestart:
+      - fault: {heal: manager-1}
+      - {on: manager-1, run: &has-task docker ps --quiet --filter name=web | grep ., until: 3m}
+      - {on: host, run: *ask-all, until: 2m}
+      - fault: {cut: manager-1}
+      - {on: manager-2, run: docker node ls, expect: {table: {has: [{where: {HOSTNAME: manager-1}, cells: {STATUS: Down}}]}}, until: 2m}
     mistakes:
       - {on: manager-1, run: lab fault cut manager-1, says: have not elected}
 
@@ -198,7 +206,6 @@ steps:
               - where: {MANAGER STATUS: /Leader|Reachable/}
                 count: 3
         missing: {en: Not all machines are ready yet., fr: Toutes les machines ne sont pas encore prêtes.}
-    restartable: true
     mistakes:
       - {on: manager-1, run: lab fault heal, says: does not reach `manager-2`}
 
@@ -243,6 +250,9 @@ steps:
         missing:
           en: The packets of the managers have to reach `worker-1`, and only its own must be lost. `lab fault heal` lets you try again.
           fr: Les paquets des managers doivent atteindre `worker-1`, et seuls les siens doivent se perdre. `lab fault heal` permet de réessayer.
+    afterRestart: &worker-back
+      - fault: {heal: worker-1}
+      - {on: worker-1, run: *has-task, until: 3m}
     mistakes:
       - {on: manager-1, run: lab fault cut worker-1, says: still wait for worker-1}
     afterwards: &ends {en: "`lab` ends this fault before the next exercise.", fr: "`lab` met fin à cette panne avant l'exercice suivant."}
@@ -292,7 +302,7 @@ steps:
         run: docker ps --quiet --filter name=web | grep . && curl --silent --fail --max-time 2 http://127.0.0.1:8080/
         missing: {en: "`worker-1` has no new container of `web` yet.", fr: "`worker-1` n'a pas encore de nouveau conteneur de `web`."}
       - {service: web, replicas: 4}
-    restartable: true
+    afterRestart: *worker-back
     mistakes:
       - {on: worker-1, run: pkill dockerd, says: has not crashed}
 
@@ -325,6 +335,7 @@ steps:
         expect: {stdout: {contains: T}}
         missing: {en: The engine of `worker-1` does not hang yet., fr: Le moteur de `worker-1` n'est pas encore figé.}
       - *worker-down
+    afterRestart: *worker-back
     mistakes:
       - {on: manager-1, run: lab fault pause worker-1, says: does not hang}
     afterwards: *ends

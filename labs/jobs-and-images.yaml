@@ -200,7 +200,8 @@ steps:
     alternatives:
       - run: docker tag myshop:1 localhost:5000/myshop:1 && docker push localhost:5000/myshop:1 && docker image rm localhost:5000/myshop:1
         undo: docker service update --force --update-monitor 1s registry
-    restartable: false
+    # The registry's new task has an empty volume.
+    afterRestart: {on: manager-1, run: "docker tag myshop:1 127.0.0.1:5000/myshop:1 && docker push 127.0.0.1:5000/myshop:1", until: 2m}
     mistakes:
       - {run: "docker tag myshop:1 127.0.0.1:5000/myshop", says: the tag is not `1`}
       - {run: "docker tag myshop:1 127.0.0.1:5000/myshop:1", says: the registry does not have the image}
@@ -219,7 +220,6 @@ steps:
     check: {service: myshop, mode: global, image: "127.0.0.1:5000/myshop:1", ports: "8080:80", replicas: 2}
     alternatives:
       - {run: "docker service create --name myshop --mode global --publish 8080:80 localhost:5000/myshop:1", undo: docker service rm myshop}
-    restartable: false
     mistakes:
       - {run: "docker service create --detach --no-resolve-image --name myshop --mode global myshop:1", says: "has the image `myshop:1`", undo: docker service rm myshop}
     afterwards:

@@ -152,7 +152,6 @@ steps:
         run: sudo journalctl --quiet --identifier shop
         expect: {stdout: {contains: listens on port}}
         missing: {en: The journal of `worker-1` has no line with the tag `shop`., fr: Le journal de `worker-1` n'a aucune ligne avec le tag `shop`.}
-    restartable: false
     alternatives:
       - run: docker service rm shop && docker service create --detach --name shop --mode global --log-driver journald --log-opt tag=shop swarmlab/shop:1
     mistakes:

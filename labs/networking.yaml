@@ -254,6 +254,10 @@ steps:
       - on: worker-1
         run: sudo iptables -S INPUT | grep -e 'udp.*4789' || ! sudo iptables -S INPUT | grep 'tcp.*4789'
         missing: {en: "The number is right, but these packets are not TCP.", fr: "Le numéro est le bon, mais ces paquets ne sont pas du TCP."}
+      - on: worker-1
+        run: sudo iptables -S INPUT
+        capture: {rules: {whole: true}}
+        missing: {en: "`worker-1` does not list its rules.", fr: "`worker-1` n'affiche pas ses règles."}
       - *on-worker
       - expect: *mesh
         missing: {en: Port 8080 of `manager-1` does not answer., fr: Le port 8080 de `manager-1` ne répond pas.}
@@ -264,7 +268,7 @@ steps:
         undo: |-
           sudo iptables -A INPUT -i eth0 -p udp --dport 1024:9999 -j DROP
           sudo iptables -D INPUT -i eth0 -p udp -m multiport --dports 1024:4788,4790:9999 -j DROP
-    restartable: false
+    afterRestart: {on: worker-1, run: sudo iptables -F INPUT && xargs -L 1 sudo iptables, input: "${rules}"}
     mistakes:
       - {run: sudo iptables -I INPUT -j ACCEPT, says: does not need, undo: sudo iptables -D INPUT -j ACCEPT}
       - {run: sudo iptables -I INPUT -p tcp --dport 4789 -j ACCEPT, says: are not TCP}

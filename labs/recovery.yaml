@@ -90,7 +90,7 @@ steps:
           fr: L'unité `docker` tournait pendant l'archivage, les fichiers risquent donc d'être incohérents.
     alternatives:
       - run: sudo systemctl stop docker && sudo tar -C /var/lib/docker -czf swarm.tgz swarm && sudo systemctl start docker
-    restartable: false
+    afterRestart: {on: manager-3, run: sudo tar tf swarm.tgz}
     mistakes:
       - {run: "sudo tar czf swarm.tgz /var/lib/docker/swarm; sudo systemctl restart docker", says: was running, undo: sudo rm swarm.tgz}
       - {run: "sudo tar czf swarm.tgz /etc/ssh", says: with the files of the swarm, undo: sudo rm swarm.tgz}

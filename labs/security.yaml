@@ -143,10 +143,10 @@ steps:
       run: docker swarm unlock-key --quiet
       capture: {unlockKey: '(SWMKEY-1-\S+)'}
       missing: {en: The swarm has no unlock key., fr: Le swarm n'a pas de clé de déverrouillage.}
-    restartable: false
     alternatives:
       - run: docker swarm update --autolock=true && docker swarm unlock-key --rotate
         undo: docker swarm update --autolock=false
+    afterRestart: &unlock {on: manager-1, run: docker swarm unlock, input: "${unlockKey}", until: 1m}
     mistakes:
       - {on: worker-1, run: docker swarm update --autolock, says: has no unlock key}
 
@@ -178,10 +178,10 @@ steps:
     run: echo ${unlockKey} | docker swarm unlock
     until: 1m
     check: {node: manager-1, role: manager}
-    restartable: false
     alternatives:
       - run: for _ in $(seq 30); do docker swarm unlock <<<${unlockKey} && break; sleep 1; done
         undo: sudo systemctl restart docker
+    afterRestart: *unlock
     mistakes:
       - {run: "echo ${leaked} | docker swarm unlock", says: is locked}
     afterwards:
@@ -227,7 +227,6 @@ steps:
         missing:
           en: "`payments` is not encrypted. A network cannot be changed: remove it, and create it again."
           fr: "`payments` n'est pas chiffré. Un réseau ne se modifie pas : supprimez-le, et recréez-le."
-    restartable: false
     alternatives:
       - run: docker network create -d overlay -o encrypted=true --attachable payments
     mistakes:

@@ -188,9 +188,19 @@ steps:
         run: docker service inspect --format '{{.UpdateStatus.State}}' shop
         expect: {stdout: paused}
         missing: {en: "The swarm is trying version 3.", fr: "Le swarm essaie la version 3."}
-    restartable: false
     alternatives:
       - run: docker service update --detach --health-retries 1 --image docker.io/swarmlab/shop:3 shop
+    # All new tasks get version 3, so the same release has to begin again.
+    afterRestart:
+      - {on: manager-1, run: "docker service inspect --format '{{json .Spec}}' shop >/tmp/release.json", until: 1m}
+      - on: manager-1
+        run: |-
+          docker service rollback --detach shop
+          until docker service inspect --format '{{.UpdateStatus.State}}' shop | grep rollback_completed; do sleep 1; done
+          version=$(docker service inspect --format '{{.Version.Index}}' shop)
+          curl --silent --show-error --fail --unix-socket /var/run/docker.sock --json @/tmp/release.json "localhost/services/shop/update?version=$version"
+        timeout: 2m
+      - {on: manager-1, run: "docker service inspect --format '{{.UpdateStatus.State}}' shop", expect: {stdout: paused}, until: 2m}
     mistakes:
       - {run: "docker pull --quiet swarmlab/shop:3", says: does not have version 3}
     afterwards:

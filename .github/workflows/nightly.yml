@@ -32,6 +32,11 @@ jobs:
               make setup-tests images
               mapfile -t lessons < <(bin/lab learn | awk '$2 ~ /^[0-9]+$/ { print $1 }')
               scripts/test/labs --variants --no-mistakes "${lessons[GITHUB_RUN_NUMBER % ${#lessons[@]}]}"
+          - name: Undo in all lessons
+            configuration: release
+            command: |
+              make setup-tests images
+              bin/lab learn | awk '$2 ~ /^[0-9]+$/ && $1 != "shared-volumes" { print $1 }' | xargs scripts/test/labs --light --undo --no-mistakes
           - name: Docker 29
             command: |
               make setup-tests test-build images

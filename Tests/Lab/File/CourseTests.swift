@@ -36,6 +36,13 @@ import Testing
         }
     }
 
+    @Test(arguments: lessons) func `light machines are saved after each exercise`(file: String) throws {
+        let lesson = try Self.read(file)
+        // A puzzle is the only exercise, and shared volumes need virtual machines.
+        guard lesson.puzzles == 0, lesson.name != "shared-volumes" else { return }
+        #expect(lesson.steps.filter { $0.exercise?.isRestartable == false }.map(\.name) == [])
+    }
+
     @Test func `the course forms a swarm only once`() throws {
         let course = try Self.lessons.map(Self.read).filter { $0.syllabus.part != .tutorials }
         #expect(course.filter(\.managers.isEmpty).map(\.name) == ["first-steps"])

@@ -109,6 +109,6 @@ struct CommandBroker: Sendable {
     private func translated(_ text: String) -> String {
         text.split(separator: "\n", omittingEmptySubsequences: false).filter { $0.prefix { $0 != " " } != workstation }
             .joined(separator: "\n").replacing(lab.store.folder.deletingLastPathComponent().path, with: Self.store)
-            .replacing(lab.command("heal"), with: "lab heal")
+            .replacing(" " + lab.store.arguments(naming: lab.name), with: "")
     }
 }

@@ -73,6 +73,13 @@ struct Run: LabVerb {
             """)
     var variants = false
 
+    @Flag(
+        help: """
+            Begin each exercise of a lesson with an undo, and fail if the newest checkpoint does not work. May replace light machines \
+            and their checkpoints.
+            """)
+    var undo = false
+
     @Flag(help: "Create a checkpoint before each step, named step-1, step-2 and so on. Implies --keep.")
     var checkpointSteps = false
 
@@ -101,6 +108,7 @@ struct Run: LabVerb {
         // `lab run --each a.sh b.sh -- lab.yaml`
         if lab == nil, command.count == 1, !each.isEmpty || isLab(command[0]) { lab = command.removeLast() }
         if !each.isEmpty, step != nil { throw ValidationError("--each needs all steps of the lab, so leave --step out") }
+        if undo, selection != nil { throw ValidationError("--undo needs all steps of the lab, so leave --step out") }
         if !command.isEmpty, step != nil { throw ValidationError("A command needs all steps of the lab, so leave --step out") }
         if !command.isEmpty, !each.isEmpty { throw ValidationError("Give either --each or a command after --") }
         if systems.system != nil, up.engineVersion != nil {
@@ -183,6 +191,7 @@ struct Run: LabVerb {
                 continues: continues, only: try selection.map { try Pattern($0) }, timeout: timeout?.duration,
                 createsCheckpoints: checkpointSteps, failures: failures, scripts: scripts)
             runner.makesMistakes = !noMistakes
+            runner.triesUndo = undo
             if variants { runner.variants = try Pattern(step ?? "^") }
             if !command.isEmpty { runner.command = TestCommand(command, printsToErrors: format == .json) { progress.finish() } }
             let options = LabRun.Options(runner: runner, up: up.lab, keepsLab: keep, from: from)

@@ -132,9 +132,10 @@ public struct LabCheckpoints: Sendable {
 
     /// Returns all machines of the lab to a checkpoint and waits until the swarm has recovered.
     ///
+    /// - Parameter beforeRecovery: runs when the machines are back, and does what the swarm needs to recover.
     /// - Throws: ``LabError`` if there is no such checkpoint, if machines were added or removed since (nothing is changed
     ///   then), or if the swarm does not recover in time.
-    public func rewind(to name: String) async throws -> RewindResult {
+    public func rewind(to name: String, beforeRecovery: () async throws -> Void = {}) async throws -> RewindResult {
         let clock = SuspendingClock()
         let start = clock.now
         let checkpoint = try find(name)
@@ -170,6 +171,7 @@ public struct LabCheckpoints: Sendable {
             lab.events(.note("Lab \"\(lab.name)\" is back at checkpoint \"\(name)\"; waiting for the swarm to recover"))
         }
         try updateState { $0.suspension = nil }
+        try await beforeRecovery()
         let recovery = try await SwarmRecovery(lab, timeout: timeout).wait(for: checkpoint.swarm)
         try updateState { $0.isComplete = true }
         try await PeerLogins(lab).update(after: checkpoint)

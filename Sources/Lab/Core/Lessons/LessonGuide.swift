@@ -383,14 +383,9 @@ public actor LessonGuide {
     }
 
     private func saveCheckpoint() async {
-        let (position, number, values, runner) = (progress.position.step, number, values, runner)
-        guard !lab.topology.isLight || lab.topology.isRestartable(after: position), position < steps.count else { return }
+        let (number, values, runner) = (number, values, runner)
         do {
-            let isSaved = try LabCheckpoints(lab).all().compactMap(\.progress?.step).contains { saved in
-                // Repeating the steps without text takes no longer than saving again.
-                saved <= position && steps[saved..<position].allSatisfy { $0.exercise == nil }
-            }
-            guard !isSaved else { return }
+            guard try LessonUndo(lab: lab).needsCheckpoint(after: number - 1) else { return }
             let lock = try await lab.waitForLock()
             defer { lock.release() }
             try await runner.createCheckpoint(before: number, values)

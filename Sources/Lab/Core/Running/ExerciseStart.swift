@@ -42,7 +42,7 @@ struct ExerciseStart {
         return await ask(savedOn, to: "compare")
     }
 
-    /// Returns false if the trial needs ``undo()``. A service then has the trial's spec as its previous one.
+    /// Returns false if the trial needs ``undo(fallsBack:)``. A service then has the trial's spec as its previous one.
     func restoreInPlace(after trial: Step) async -> Bool {
         guard case .run(let text, _) = trial.action, CommandOutline(text).changesOnlyObjectsAndFiles, let savedOn else {
             return false
@@ -51,10 +51,10 @@ struct ExerciseStart {
     }
 
     /// - Throws: ``StepError``, or `CancellationError`.
-    mutating func undo() async throws {
+    mutating func undo(fallsBack: Bool = true) async throws {
         if runner.isOver { throw StepError(description: "the run timed out") }
         do {
-            let (position, session) = try await LessonUndo(lab: lab.quiet).back(toStep: number)
+            let (position, session) = try await LessonUndo(lab: lab.quiet).back(toStep: number, fallsBack: fallsBack)
             runner = StepRunner(lab: lab, session: session, deadline: runner.deadline, writer: runner.writer)
             values = lab.values(at: position)
         } catch {

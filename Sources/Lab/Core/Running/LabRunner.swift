@@ -24,6 +24,8 @@ public struct LabRunner: Sendable {
         public var makesMistakes = true
         /// Tries the variants of the solutions of the steps whose name matches.
         public var variants: Pattern?
+        /// Begins each exercise with a learner's undo.
+        public var triesUndo = false
 
         public init(
             continues: Bool = false, only: Pattern? = nil, timeout: Duration? = nil, createsCheckpoints: Bool = false,
@@ -169,6 +171,7 @@ public struct LabRunner: Sendable {
     ) async throws -> (result: StepResult, misjudged: [Mismatch]) {
         let began = SuspendingClock.now
         var misjudged: [Mismatch] = []
+        if options.triesUndo, !step.isScript { try await tryUndo(before: step, number: number, &runner, &values) }
         // Parts of an earlier run may have done a selected step already.
         if options.only == nil, var trials = SolutionTrials(of: step, at: .init(number: number, runner: runner, values: values)) {
             defer { (runner, values) = (trials.start.runner, trials.start.values) }
@@ -186,6 +189,21 @@ public struct LabRunner: Sendable {
         var result = try await runner.complete(step, number: number, values: &values)
         result.duration = .now - began
         return (result, misjudged)
+    }
+
+    /// Saves the machines where a lesson does, and returns to the newest checkpoint before an exercise.
+    private func tryUndo(
+        before step: Step, number: Int, _ runner: inout StepRunner, _ values: inout [String: String]
+    ) async throws {
+        if try LessonUndo(lab: lab).needsCheckpoint(after: number - 1) {
+            try await runner.createCheckpoint(before: number, values)
+        }
+        guard step.exercise != nil else { return }
+        let began = SuspendingClock.now
+        var start = ExerciseStart(number: number, runner: runner, values: values)
+        try await start.undo(fallsBack: false)
+        (runner, values) = (start.runner, start.values)
+        lab.events(.note("The undo in \"\(step.name)\" took \((SuspendingClock.now - began).brief)"))
     }
 
     /// - Throws: `CancellationError` only.

@@ -12,27 +12,60 @@ package struct LessonUndo {
     /// Returns to the nearest earlier checkpoint and repeats the steps since then. Without one, creates all machines again and repeats all
     /// steps. This works whatever the learner has done to the machines.
     ///
+    /// - Parameter fallsBack: tries earlier checkpoints after one has failed, which costs the learner's work since then.
     /// - Returns: the position before the step, and the shell session of host steps at that time.
-    func back(toStep number: Int) async throws -> (Checkpoint.Progress, HostSession) {
-        let checkpoints = LabCheckpoints(lab, timeout: .seconds(60))
-        let usable = try checkpoints.all().compactMap { checkpoint in
-            checkpoint.progress.map { (checkpoint.name, $0.adapted(to: lab.topology.steps)) }
+    func back(toStep number: Int, fallsBack: Bool = true) async throws -> (Checkpoint.Progress, HostSession) {
+        let usable = try LabCheckpoints(lab).all().compactMap { checkpoint in
+            checkpoint.progress.map { (checkpoint, $0.adapted(to: lab.topology.steps)) }
         }
         .filter { $0.1.step < number }.sorted { $0.1.step > $1.1.step }
-        for (name, progress) in usable where !lab.topology.isLight || lab.topology.isRestartable(after: progress.step) {
+        for (checkpoint, position) in usable where !lab.topology.isLight || lab.topology.isRestartable(after: position.step) {
             do {
-                let start = Date()
-                _ = try await checkpoints.rewind(to: name)
-                if lab.topology.isLight { try await waitForTasks(startedAfter: start) }
-                if try await isIntact(progress) { return try await repeatSteps(after: progress, until: number, saves: true) }
-                lab.events(.note("Checkpoint \"\(name)\" was saved after the machines had changed"))
-            } catch {
+                try await rewind(to: checkpoint, at: position)
+                return try await repeatSteps(after: position, until: number, saves: true)
+            } catch  where fallsBack {
                 try Task.checkCancellation()
                 lab.events(.note("\(error)"))
             }
         }
         try await createAgain()
         return try await repeatSteps(after: .init(step: 0, name: ""), until: number, saves: true)
+    }
+
+    /// - Throws: ``LabError`` if the learner had already broken something when the checkpoint was saved, or if a restart has.
+    private func rewind(to checkpoint: Checkpoint, at position: Checkpoint.Progress) async throws {
+        let done = lab.topology.steps.prefix(position.step)
+        let afterRestart = lab.topology.isLight ? done.last?.exercise?.afterRestart ?? [] : []
+        let runner = StepRunner(lab: lab, session: try HostSession(of: lab, content: position.session), deadline: nil)
+        var values = lab.values(at: position)
+        let added = try await lab.machines().map(\.name).filter { name in !checkpoint.machines.contains { $0.name == name } }
+        try await remove(added)
+        let start = Date()
+        _ = try await LabCheckpoints(lab, timeout: .seconds(90)).rewind(to: checkpoint.name) {
+            for step in afterRestart {
+                let result = try await runner.run(step, number: position.step, values: &values)
+                if result.hasFailed { throw LabError("\"\(step.name)\" has failed: \(result.complaint)") }
+            }
+        }
+        let hasFaults = done.contains { if case .fault = $0.action { true } else { false } }
+        if !hasFaults, let machine = try await lab.machines().first(where: { $0.state != .running }) {
+            throw LabError("\(machine.name) was off when checkpoint \"\(checkpoint.name)\" was saved")
+        }
+        if lab.topology.isLight { try await waitForTasks(startedAfter: start) }
+        guard afterRestart.isEmpty else { return }
+        let checks = (done.last?.exercise?.checks ?? []).map { lab.topology.isLight ? Self.specOnly($0) : $0 }
+        if let reason = try await runner.poll(checks, number: position.step, values: &values, within: .seconds(30)) {
+            throw LabError("\"\(position.name)\" is not done at checkpoint \"\(checkpoint.name)\": \(reason.description)")
+        }
+    }
+
+    /// Returns a check for which tasks need not show again that they run steadily.
+    private static func specOnly(_ check: Check) -> Check {
+        guard case .service(var service) = check.goal?.subject else { return check }
+        var check = check
+        service.isSpecOnly = true
+        check.goal?.subject = .service(service)
+        return check
     }
 
     /// Waits until the swarm has replaced the tasks that a restart of all machines has ended. Some may never start.
@@ -43,29 +76,23 @@ package struct LessonUndo {
                 task.desiredState == "running" && task.status.state == "running"
                     && Double(task.status.timestamp?.nanoseconds ?? 0) / 1e9 < restart.timeIntervalSince1970
             }
-            guard hasFormerTask || sample.isBusy else { return }
+            // A paused update starts its broken task again and again.
+            let isPaused = sample.services.contains { $0.updateStatus?.state == "paused" }
+            guard hasFormerTask || sample.isBusy && !isPaused else { return }
             try await Task.sleep(for: .milliseconds(500))
         }
     }
 
-    /// Returns false if the learner had already broken something when the checkpoint was saved, or if a restart has.
-    private func isIntact(_ position: Checkpoint.Progress) async throws -> Bool {
-        let done = lab.topology.steps.prefix(position.step)
-        let hasFaults = done.contains { if case .fault = $0.action { true } else { false } }
-        let isRunning = try await lab.machines().allSatisfy { $0.state == .running }
-        guard hasFaults || isRunning else { return false }
-        guard let exercise = done.last?.exercise, !exercise.checks.isEmpty else { return true }
-        let runner = StepRunner(lab: lab, session: try HostSession(of: lab, content: position.session), deadline: nil)
-        var values = lab.values(at: position)
-        // Tasks need not show again that they run steadily.
-        let checks = exercise.checks.map { check in
-            guard lab.topology.isLight, case .service(var service) = check.goal?.subject else { return check }
-            var check = check
-            service.isSpecOnly = true
-            check.goal?.subject = .service(service)
-            return check
+    /// Returns true if a lesson saves the machines after this step, and has not done so yet.
+    func needsCheckpoint(after number: Int) throws -> Bool {
+        let steps = lab.topology.steps
+        guard number < steps.count, steps[max(0, number - 1)...number].contains(where: { $0.exercise != nil }),
+            !lab.topology.isLight || lab.topology.isRestartable(after: number)
+        else { return false }
+        return try !LabCheckpoints(lab).all().compactMap(\.progress?.step).contains { saved in
+            // Repeating the steps without text takes no longer than saving again.
+            saved <= number && steps[saved..<number].allSatisfy { $0.exercise == nil }
         }
-        return try await runner.poll(checks, number: position.step, values: &values, within: .seconds(10)) == nil
     }
 
     /// Keeps the first checkpoint of virtual machines and the two newest, because each takes room on the disk.
@@ -89,20 +116,23 @@ package struct LessonUndo {
 
     /// Replaces all machines by new ones with the same addresses, which commands on the learner's screen contain.
     package func createAgain() async throws {
-        let lab = lab
         // They belong to the old machines.
         let checkpoints = LabCheckpoints(lab)
         for checkpoint in try checkpoints.all() { try? await checkpoints.remove(checkpoint.name) }
         let old = try await lab.machines()
-        try await forEachConcurrently(old.map(\.name), limit: 4) { name in
-            lab.events(.machine(name, "removing"))
-            try await lab.fleet.remove(name)
-        }
+        try await remove(old.map(\.name))
         try? FileManager.default.removeItem(at: lab.store.faultFile(lab.name))
         do { _ = try await LabUp(Self.lab(lab, atAddressesOf: old)).run() } catch {
             try Task.checkCancellation()
             // Another lab may have taken the subnet meanwhile.
             _ = try await LabUp(lab).run()
+        }
+    }
+
+    private func remove(_ machines: [String]) async throws {
+        try await forEachConcurrently(machines, limit: 4) { [lab] name in
+            lab.events(.machine(name, "removing"))
+            try await lab.fleet.remove(name)
         }
     }
 

@@ -36,6 +36,14 @@ public final class LabLock: Sendable {
         }
     }
 
+    /// Returns true if a process has the lock, and does not share it.
+    static func isHeldExclusively(_ file: URL) -> Bool {
+        let descriptor = open(file.path, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { return false }
+        defer { close(descriptor) }
+        return flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK
+    }
+
     /// Releases the lock. Its last owner removes the file.
     public func release() {
         // Remove the file first. A process that opened it meanwhile sees that the path has a different file.

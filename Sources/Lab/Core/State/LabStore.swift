@@ -16,9 +16,10 @@ public struct LabStore: Sendable {
     }
 
     /// Returns a command for a lab in this store, for users to run.
-    public func command(_ verb: String, _ lab: String) -> String {
-        "lab \(verb) \(instance.map { "--instance \($0) " } ?? "")\(lab)"
-    }
+    public func command(_ verb: String, _ lab: String) -> String { "lab \(verb) \(arguments(naming: lab))" }
+
+    /// Returns the words with which a command finds a lab of this store.
+    package func arguments(naming lab: String) -> String { (instance.map { "--instance \($0) " } ?? "") + lab }
 
     /// All labs in name order, without unreadable ones.
     public func labs() -> [LabState] {
@@ -97,12 +98,7 @@ public struct LabStore: Sendable {
     }
 
     /// Returns true while any process saves a checkpoint, for which the machines stand still.
-    package func isSavingMachines(_ name: String) -> Bool {
-        guard FileManager.default.fileExists(atPath: machinesLockFile(name).path) else { return false }
-        let lock = try? LabLock(machinesLockFile(name), lab: name, isShared: true)
-        lock?.release()
-        return lock == nil
-    }
+    package func isSavingMachines(_ name: String) -> Bool { LabLock.isHeldExclusively(machinesLockFile(name)) }
 
     private func machinesLockFile(_ name: String) -> URL { folder.appending(path: ".\(name).machines.lock") }
 

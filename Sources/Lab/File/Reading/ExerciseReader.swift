@@ -27,10 +27,15 @@ struct ExerciseReader {
             readAttempt($0, solution)
         }
         exercise.isRestartable = reader.bool("restartable") ?? steps.topology.syllabus.isRestartable
+        exercise.afterRestart = readSteps("afterRestart", of: solution, knowing: exercise.checks.flatMap(\.probe.captures))
+        if reader.has("afterRestart"), !exercise.isRestartable {
+            findings.error(reader.keyNode("afterRestart"), "\"afterRestart\" of \(reader.what) needs restartable: true")
+        }
         exercise.acceptedVariants = readAcceptedVariants(of: solution)
         exercise.answers = readAnswers()
         exercise.afterwards = self.text(reader, "afterwards", with: hasCommand ? Exercise.solutionVariable : nil)
-        for key in ["mistakes", "alternatives", "accepts", "break", "restartable"] where reader.has(key) && !reader.has("check") {
+        for key in ["mistakes", "alternatives", "accepts", "break", "restartable", "afterRestart"]
+        where reader.has(key) && !reader.has("check") {
             findings.error(reader.keyNode(key), "\"\(key)\" of \(reader.what) needs a \"check\" that notices it")
         }
         let languages = Set(text.languages)
@@ -46,17 +51,24 @@ struct ExerciseReader {
     /// Returns the steps before a puzzle: its checks hold, `break` is done, and they hold no longer.
     func breakage(of step: Step) -> [Step] {
         guard let checks = step.exercise?.checks, reader.has("break") else { return [] }
-        let keys = LabKeys.step.filter { !(LabKeys.exercise + ["text", "files", "proof", "capture", "aliases"]).contains($0) }
-        let breaks = entries("break", "break", keys: keys).enumerated().map { index, entry in
-            var part = steps.read(entry, number: index + 1)
-            part.name = "\(step.name): break \(index + 1)"
-            return part
-        }
         func examine(_ name: String, hold: Bool) -> Step {
             let until = Until(within: .seconds(240), every: .milliseconds(500))
             return Step(name: "\(step.name): \(name)", line: step.line, action: .examine(checks, hold: hold), until: until)
         }
-        return [examine("healthy", hold: true)] + breaks + [examine("broken", hold: false)]
+        return [examine("healthy", hold: true)] + readSteps("break", of: step) + [examine("broken", hold: false)]
+    }
+
+    /// Reads steps that `lab` does itself for an exercise.
+    private func readSteps(_ key: String, of step: Step, knowing captures: [Capture] = []) -> [Step] {
+        var variables = self.steps.variables
+        variables.captured.formUnion(captures.map(\.variable))
+        let steps = StepReader(findings, self.steps.topology, variables)
+        let keys = LabKeys.step.filter { !(LabKeys.exercise + ["text", "files", "proof", "capture", "aliases"]).contains($0) }
+        return entries(key, key, keys: keys).enumerated().map { index, entry in
+            var part = steps.read(entry, number: index + 1)
+            part.name = "\(step.name): \(key) \(index + 1)"
+            return part
+        }
     }
 
     /// Reads one mapping or a list of them.

@@ -23,7 +23,7 @@ enum LabKeys {
         ] + exercise
     /// These need a text.
     static let exercise = [
-        "hint", "check", "mistakes", "alternatives", "accepts", "answers", "afterwards", "break", "restartable",
+        "hint", "check", "mistakes", "alternatives", "accepts", "answers", "afterwards", "break", "restartable", "afterRestart",
     ]
     /// A step has at most one of these.
     static let actions = ["run", "deploy", "upgrade", "fault", "wait", "checkpoint", "rewind", "suspend", "resume"]

@@ -36,6 +36,8 @@ public struct Exercise: Sendable, Equatable {
     public var file: String?
     /// True if light machines keep the state after this exercise through a power failure.
     public var isRestartable = false
+    /// The steps that bring back what such a power failure has ended. They also take the place of the checks then.
+    public var afterRestart: [Step] = []
 
     public init(_ text: LocalizedText, hints: [LocalizedText] = [], checks: [Check] = []) {
         self.text = text
@@ -54,8 +56,9 @@ public struct Exercise: Sendable, Equatable {
     /// All variables in the texts and checks, except the solution.
     package var references: [String] {
         let texts = ([text] + otherTexts).flatMap(\.versions).map(\.text)
+        let attempts = (mistakes.map(\.attempt) + alternatives).flatMap(\.steps)
         return texts.flatMap { VariableText($0).references }.filter { $0 != Self.solutionVariable }
-            + (checks.map(\.probe) + (mistakes.map(\.attempt) + alternatives).flatMap(\.steps)).flatMap(\.references)
+            + (checks.map(\.probe) + attempts + afterRestart).flatMap(\.references)
     }
 }
 

@@ -121,7 +121,7 @@ public struct Topology: Sendable {
     /// Returns true if light machines may return to the state after this step by a restart. Its checks then show whether they have.
     package func isRestartable(after number: Int) -> Bool {
         guard steps.indices.contains(number - 1), let exercise = steps[number - 1].exercise else { return false }
-        return exercise.isRestartable && !exercise.checks.isEmpty
+        return exercise.isRestartable && !exercise.checks.isEmpty && steps[number...].contains { $0.exercise != nil }
     }
 
     /// True if a learner needs a shell on the host.

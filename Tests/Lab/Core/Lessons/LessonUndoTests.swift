@@ -32,6 +32,39 @@ import Testing
         }
     }
 
+    @Test(arguments: [("create process", true), ("list process", false)])
+    func `the steps after a restart decide whether the learner's checkpoint serves`(command: String, serves: Bool) async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        let lab = try await lightLab(lesson, settings: "restartable: true", first: "afterRestart: {on: a, run: \(command)}")
+        try await LabCheckpoints(lab).create("step-3", progress: .init(step: 2, name: "one"))
+        _ = try await LessonUndo(lab: lab).back(toStep: 3)
+        #expect(lesson.names == (serves ? ["process"] : ["base", "one"]))
+    }
+
+    @Test func `a run with undos fails where a learner would lose work`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        let lab = try await lightLab(lesson, settings: "restartable: true", first: "afterRestart: {on: a, run: list process}")
+        var options = LabRunner.Options()
+        options.triesUndo = true
+        let failed = try #require(await LabRunner(lab, options: options).run().results.first { $0.hasFailed })
+        #expect(failed.name == "look" && failed.complaint.contains("one: afterRestart 1"))
+    }
+
+    @Test func `an undo removes a machine that the exercise has added, and keeps the others`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        let before = try lesson.lab.workspace(LessonFixture.lesson)
+        _ = try await LabUp(before).run()
+        try await LabCheckpoints(before).create("step-2", progress: .init(step: 1, name: "prepare"))
+        let lab = try lesson.lab.workspace(LessonFixture.lesson.replacing("{role: none}", with: "{role: none}, b: {role: none}"))
+        _ = try await LabUp(lab).run()
+        _ = try await LessonUndo(lab: lab).back(toStep: 2)
+        #expect(try await lab.machines().map(\.name) == ["a"])
+        #expect(lesson.lab.fleet.calls.count { $0 == "create a" } == 1)
+    }
+
     @Test func `an undo removes the checkpoints of the work that it takes back`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }

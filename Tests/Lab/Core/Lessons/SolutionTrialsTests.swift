@@ -74,6 +74,7 @@ import Testing
         ("check: {service: s, nodes: host}", "must be machines"),
         ("check: {service: s, nodes: a, specOnly: true}", "examines the tasks"),
         ("check: {service: s, specOnly: perhaps}", "specOnly"), ("restartable: true", #"needs a "check""#),
+        ("check: {service: s}, afterRestart: {wait: 1s}", "needs restartable: true"),
     ])
     func `a wrong key of an exercise is named`(keys: String, message: String) {
         let file = "name: t\nmachines: {a: none}\nsteps: [{text: x, on: a, run: create one, \(keys)}]"

@@ -6,7 +6,7 @@ import Testing
 
 @testable import LabCore
 
-struct LabWatchTests {
+@Suite(.timeLimit(.minutes(5))) struct LabWatchTests {
     @Test func `a power failure is seen, and the last known tasks remain without managers`() async throws {
         let lab = LabFixture()
         defer { lab.end() }
@@ -29,7 +29,7 @@ struct LabWatchTests {
         #expect(off.machines[1].node != nil)
     }
 
-    @Test(.timeLimit(.minutes(5))) func `a power failure is seen while a manager does not answer`() async throws {
+    @Test func `a power failure is seen while a manager does not answer`() async throws {
         let lab = LabFixture()
         defer { lab.end() }
         let file = "name: one\nmanagers: 2\n"

@@ -390,6 +390,8 @@ steps:
         run: docker node ls
         expect: {exit: nonzero}
         missing: {en: There is still a majority., fr: Il y a encore une majorité.}
+    # Without a majority, each check would wait for its timeout.
+    afterRestart: {on: manager-1, run: docker ps, until: 1m}
     mistakes:
       - {on: manager-1, run: lab fault kill manager-2, says: "`manager-2` still runs"}
 

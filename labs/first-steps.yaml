@@ -194,7 +194,7 @@ steps:
         expect: {stdout: {pattern: '^worker-1 .*\(137\)'}}
         missing: {en: No container has been killed on `worker-1` yet., fr: Aucun conteneur n'a encore été tué sur `worker-1`.}
       - *three
-    afterRestart: {expect: {services: {shop: 3}}}
+    afterRestart: {on: manager-1, run: docker service inspect shop, until: 1m}
     mistakes:
       - {run: docker kill shop, says: has been killed}
     afterwards:

@@ -568,6 +568,11 @@ steps:
       - on: host
         run: docker-machine restart worker2
         undo: docker-machine kill worker2
+    # A restart spreads the tasks over both workers.
+    afterRestart:
+      - {on: manager, run: docker node update --availability drain worker2, until: 1m}
+      - {on: worker1, run: docker ps --quiet --filter name=web, expect: {stdout: {lines: 4}}, until: 2m}
+      - {on: manager, run: docker node update --availability active worker2, until: 1m}
     mistakes:
       - {on: manager, run: docker node update --availability active worker2, says: "`worker2` is off"}
 

@@ -334,6 +334,16 @@ steps:
     mistakes:
       - {run: docker swarm init, says: has a swarm of its own, undo: docker swarm leave --force}
 
+  - name: the engine's log shows cluster events
+    proof: true
+    on: node-01
+    # The tutorial follows the log with -f. The engine logs gossip, swarmd logs members.
+    run: tail -n 1000 /var/log/docker.log
+    until: 1m
+    expect:
+      stdout:
+        pattern: 'Node [0-9a-z]+/${machine.node-02.ip},? joined'
+
   - name: one manager leads, the other is reachable
     text:
       en: |
@@ -358,19 +368,12 @@ steps:
         rows: 2
         has:
           - where: {HOSTNAME: node-01}
-            cells: {STATUS: Ready, AVAILABILITY: Active, MANAGER STATUS: Leader}
+            cells: {STATUS: Ready, AVAILABILITY: Active}
           - where: {HOSTNAME: node-02}
-            cells: {ID: '/\*$/', STATUS: Ready, AVAILABILITY: Active, MANAGER STATUS: Reachable}
-
-  - name: the engine's log shows cluster events
-    proof: true
-    on: node-01
-    # The tutorial follows the log with -f. The engine logs gossip, swarmd logs members.
-    run: tail -n 1000 /var/log/docker.log
-    until: 1m
-    expect:
-      stdout:
-        pattern: 'Node [0-9a-z]+/${machine.node-02.ip},? joined'
+            cells: {ID: '/\*$/', STATUS: Ready, AVAILABILITY: Active}
+          # After an undo, either may lead.
+          - {where: {MANAGER STATUS: Leader}, count: 1}
+          - {where: {MANAGER STATUS: Reachable}, count: 1}
 
   # ---- Two workers, and a token rotation
   - name: point the client at node-03

@@ -34,3 +34,24 @@ def test_undo_keeps_what_the_learner_did_in_earlier_exercises(page: Page) -> Non
             expect(screen(page, "manager-1")).to_contain_text("mine: api 2/2")
     finally:
         lab("down", *LESSON)
+
+
+def test_undo_keeps_a_result_that_a_restart_ends(page: Page) -> None:
+    lesson = ("--instance", "undo", "durability")
+    client = "clear; docker exec $(docker ps --quiet --filter name=orders) valkey-cli"
+    try:
+        with serving("learn", "--page", "--no-browser", "--language", "en", *lesson) as address:
+            page.goto(address)
+            learner = Learner(page)
+            learner.wait()
+            learner.type("manager-1", f"{client} rpush orders '7 \"red\" lamps' '$(id)'")
+            learner.enabled("next").wait_for()
+            learner.go_on()
+            eventually(lambda: "step-3" in lab("checkpoints", *lesson), PATIENCE / 1000)
+            learner.confirm(learner.button("undo"))
+            expect(learner.lesson.locator(".state.busy")).to_be_visible()
+            learner.wait()
+            learner.type("manager-1", f"{client} lrange orders 0 9 | paste -sd /")
+            expect(screen(page, "manager-1")).to_contain_text('7 "red" lamps/$(id)')
+    finally:
+        lab("down", *lesson)

@@ -175,7 +175,9 @@ public actor LessonGuide {
                     try await finish(step)
                     // The solution may have been typed while the first check ran.
                     let isShown = !isSkipped && progress.solved.contains(number)
-                    if !goesOn || isShown || exercise.afterwards != nil { try await celebrate() }
+                    if !goesOn || isShown || exercise.afterwards != nil { return try await celebrate() }
+                    // Light machines cannot be saved after the steps without text that may follow.
+                    if lab.topology.isLight { await saveCheckpoint() }
                     return
                 }
                 pause = max(.seconds(1), runner.pause(afterChecks: .now - start))

@@ -54,7 +54,8 @@ package struct LessonUndo {
         if lab.topology.isLight { try await waitForTasks(startedAfter: start) }
         guard afterRestart.isEmpty else { return }
         let checks = (done.last?.exercise?.checks ?? []).map { lab.topology.isLight ? Self.specOnly($0) : $0 }
-        if let reason = try await runner.poll(checks, number: position.step, values: &values, within: .seconds(30)) {
+        let limit = Duration.seconds(lab.topology.isLight ? 30 : 10)
+        if let reason = try await runner.poll(checks, number: position.step, values: &values, within: limit) {
             throw LabError("\"\(position.name)\" is not done at checkpoint \"\(checkpoint.name)\": \(reason.description)")
         }
     }
@@ -154,14 +155,16 @@ package struct LessonUndo {
         let puzzle = lab.topology.steps.dropFirst(number - 1).first?.puzzle
         let saved = saves && lab.topology.isLight ? (0..<number).last(where: lab.topology.isRestartable) : nil
         while position.step + 1 < number {
-            let step = lab.topology.steps[position.step]
+            var step = lab.topology.steps[position.step]
+            // An exercise without checks only shows something, which may look different now.
+            let onlyShows = step.exercise?.checks.isEmpty == true
+            if onlyShows { step.until = nil }
             let current = position.step + 1
             lab.events(.stepStarted(number: current, of: lab.topology.steps.count, name: step.name))
             // The other puzzles leave the swarm as they find it.
             if !step.isProof, puzzle == nil || step.puzzle == nil || step.puzzle == puzzle {
                 let result = try await runner.complete(step, number: current, values: &values)
-                // An exercise without checks only shows something, which may look different now.
-                guard result.verdict == .passed || step.exercise?.checks.isEmpty == true else {
+                guard result.verdict == .passed || onlyShows else {
                     throw LabError("cannot repeat step \(current), \"\(step.name)\": \(result.complaint)")
                 }
             }

@@ -184,7 +184,9 @@ struct StepRunner: Sendable {
             attempt.mismatches = report.mismatches
             guard attempt.mismatches.isEmpty else { return }
         case .fault(let fault):
-            if topology.isStrict, fault.verb == .heal, try !FaultList(lab).hasFault(on: fault.machines) {
+            // A learner may have ended the fault, or may have read for longer than it lasts.
+            let isPreparation = topology.isLesson && step.exercise == nil && !step.isProof
+            if topology.isStrict, fault.verb == .heal, !isPreparation, try !FaultList(lab).hasFault(on: fault.machines) {
                 attempt.mismatches = [Mismatch(expected: "a fault to heal", actual: "none is in force: give it a longer \"for\"")]
                 return
             }

@@ -65,6 +65,27 @@ import Testing
         #expect(lesson.lab.fleet.calls.count { $0 == "create a" } == 1)
     }
 
+    @Test(arguments: [true, false]) func `only a proof of a lesson needs the fault that it heals`(isProof: Bool) async throws {
+        let fixture = LabFixture()
+        defer { fixture.end() }
+        let lab = try fixture.workspace(
+            "name: t\nstrict: true\nmachines: {a: none}\nsteps: [{fault: {heal: a}, proof: \(isProof)}, {text: Look}]")
+        _ = try await LabUp(lab).run()
+        #expect(try await LabRunner(lab).run().results[0].hasFailed == isProof)
+    }
+
+    @Test func `the work of a learner who was ahead is saved, too`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        var lab = try await lightLab(lesson, settings: "restartable: true")
+        lab.topology.steps[2].exercise = nil
+        lesson.names = ["one"]
+        try await lesson.learn(in: lab) { _ in
+            try await lesson.wait("the second exercise") { $0.current == 1 && $0.missing != nil }
+            #expect(try LabCheckpoints(lab).all().map(\.name) == ["step-3"])
+        }
+    }
+
     @Test func `an undo removes the checkpoints of the work that it takes back`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }

@@ -130,7 +130,7 @@ steps:
       - fault: {heal: manager-1}
       - {on: manager-1, run: &has-task docker ps --quiet --filter name=web | grep ., until: 3m}
       - {on: host, run: *ask-all, until: 2m}
-      - fault: {cut: manager-1}
+      - fault: {cut: manager-1, for: 10m}
       - {on: manager-2, run: docker node ls, expect: {table: {has: [{where: {HOSTNAME: manager-1}, cells: {STATUS: Down}}]}}, until: 2m}
     mistakes:
       - {on: manager-1, run: lab fault cut manager-1, says: have not elected}

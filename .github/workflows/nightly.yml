@@ -36,7 +36,8 @@ jobs:
             configuration: release
             command: |
               make setup-tests images
-              bin/lab learn | awk '$2 ~ /^[0-9]+$/ && $1 != "shared-volumes" { print $1 }' | xargs scripts/test/labs --light --undo --no-mistakes
+              bin/lab learn | awk '$2 ~ /^[0-9]+$/ && $1 !~ /^(broken|shared-volumes)$/ { print $1 }' |
+                xargs scripts/test/labs --light --undo --no-mistakes
           - name: Docker 29
             command: |
               make setup-tests test-build images

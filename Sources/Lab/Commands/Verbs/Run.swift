@@ -141,6 +141,9 @@ struct Run: LabVerb {
         defer { self.options.removeUnusedInstance() }
         let topology = try options.find(lab).topology
         try options.refuseWithinRun(of: topology.name, "run")
+        if undo, !topology.isLesson {
+            throw LabError("--undo tests exercises, and no step of lab \"\(topology.name)\" has a \"text\": leave the option out")
+        }
         // Single steps need what the others have left.
         if from == nil, selection == nil { try await removeAbandoned(topology.name) }
         let isUp = try options.store.load(topology.name) != nil

@@ -22,14 +22,15 @@ package struct LessonUndo {
         for (checkpoint, position) in usable where !lab.topology.isLight || lab.topology.isRestartable(after: position.step) {
             do {
                 try await rewind(to: checkpoint, at: position)
-                return try await repeatSteps(after: position, until: number, saves: true)
-            } catch  where fallsBack {
+                return try await repeatSteps(after: position, until: number, isUndo: true)
+            } catch {
                 try Task.checkCancellation()
+                guard fallsBack else { throw error }
                 lab.events(.note("\(error)"))
             }
         }
         try await createAgain()
-        return try await repeatSteps(after: .init(step: 0, name: ""), until: number, saves: true)
+        return try await repeatSteps(after: .init(step: 0, name: ""), until: number, isUndo: true)
     }
 
     /// - Throws: ``LabError`` if the learner had already broken something when the checkpoint was saved, or if a restart has.
@@ -144,21 +145,21 @@ package struct LessonUndo {
         return lab
     }
 
-    /// - Parameter saves: gives light machines a checkpoint on the way, so that the next undo is shorter.
+    /// - Parameter isUndo: waits for no exercise that lacks checks, and saves light machines on the way for the next undo.
     package func repeatSteps(
-        after position: Checkpoint.Progress, until number: Int, saves: Bool = false
+        after position: Checkpoint.Progress, until number: Int, isUndo: Bool = false
     ) async throws -> (Checkpoint.Progress, HostSession) {
         let session = try HostSession(of: lab, content: position.session)
         let runner = StepRunner(lab: lab, session: session, deadline: nil)
         var position = position
         var values = lab.values(at: position)
         let puzzle = lab.topology.steps.dropFirst(number - 1).first?.puzzle
-        let saved = saves && lab.topology.isLight ? (0..<number).last(where: lab.topology.isRestartable) : nil
+        let saved = isUndo && lab.topology.isLight ? (0..<number).last(where: lab.topology.isRestartable) : nil
         while position.step + 1 < number {
             var step = lab.topology.steps[position.step]
             // An exercise without checks only shows something, which may look different now.
             let onlyShows = step.exercise?.checks.isEmpty == true
-            if onlyShows { step.until = nil }
+            if isUndo, onlyShows { step.until = nil }
             let current = position.step + 1
             lab.events(.stepStarted(number: current, of: lab.topology.steps.count, name: step.name))
             // The other puzzles leave the swarm as they find it.

@@ -64,6 +64,7 @@ public struct LabRunner: Sendable {
         let writer = topology.writes.map { LabWriter($0, runner: runner) }
         let writing = writer.map { writer in Task { await writer.run() } }
         runner.writer = writer
+        runner.isUninterrupted = true
         var report = RunReport(lab: topology.name, orchestrator: topology.orchestrator)
         var values = lab.values(at: done)
         var skipReason: String?
@@ -171,7 +172,7 @@ public struct LabRunner: Sendable {
     ) async throws -> (result: StepResult, misjudged: [Mismatch]) {
         let began = SuspendingClock.now
         var misjudged: [Mismatch] = []
-        if options.triesUndo, !step.isScript { try await tryUndo(before: step, number: number, &runner, &values) }
+        if options.triesUndo { try await tryUndo(before: step, number: number, &runner, &values) }
         // Parts of an earlier run may have done a selected step already.
         if options.only == nil, var trials = SolutionTrials(of: step, at: .init(number: number, runner: runner, values: values)) {
             defer { (runner, values) = (trials.start.runner, trials.start.values) }
@@ -199,6 +200,12 @@ public struct LabRunner: Sendable {
             try await runner.createCheckpoint(before: number, values)
         }
         guard step.exercise != nil else { return }
+        let work = lab.topology.steps.prefix(number - 1).last { $0.exercise?.checks.isEmpty == false && $0.puzzle == nil }
+        if lab.topology.isLight, let work, work.exercise?.isRestartable == false {
+            throw StepError(
+                description: "an undo would replace the learner's work in \"\(work.name)\" by the solution, "
+                    + "because light machines are not saved after it: set \"restartable: true\"")
+        }
         let began = SuspendingClock.now
         var start = ExerciseStart(number: number, runner: runner, values: values)
         try await start.undo(fallsBack: false)

@@ -79,8 +79,9 @@ package struct LessonUndo {
                     && Double(task.status.timestamp?.nanoseconds ?? 0) / 1e9 < restart.timeIntervalSince1970
             }
             // A paused update starts its broken task again and again.
-            let isPaused = sample.services.contains { $0.updateStatus?.state == "paused" }
-            guard hasFormerTask || sample.isBusy && !isPaused else { return }
+            let paused = sample.services.filter { $0.updateStatus?.state == "paused" }
+            let others = sample.tasks.filter { task in !paused.contains { $0.id == task.serviceID } }
+            guard hasFormerTask || SwarmSample(nodes: [], services: [], tasks: others).isBusy else { return }
             try await Task.sleep(for: .milliseconds(500))
         }
     }

@@ -16,6 +16,8 @@ struct StepRunner: Sendable {
     let deadline: SuspendingClock.Instant?
     /// True while the runner does the checks of an exercise, which must not change the learner's session.
     var isObserver = false
+    /// True if the steps have followed each other without a learner or an undo between them.
+    var isUninterrupted = false
     var writer: LabWriter?
 
     private var topology: Topology { lab.topology }
@@ -185,8 +187,8 @@ struct StepRunner: Sendable {
             guard attempt.mismatches.isEmpty else { return }
         case .fault(let fault):
             // A learner may have ended the fault, or may have read for longer than it lasts.
-            let isPreparation = topology.isLesson && step.exercise == nil && !step.isProof
-            if topology.isStrict, fault.verb == .heal, !isPreparation, try !FaultList(lab).hasFault(on: fault.machines) {
+            let mayHaveEnded = !isUninterrupted && topology.isLesson && step.exercise == nil && !step.isProof
+            if topology.isStrict, fault.verb == .heal, !mayHaveEnded, try !FaultList(lab).hasFault(on: fault.machines) {
                 attempt.mismatches = [Mismatch(expected: "a fault to heal", actual: "none is in force: give it a longer \"for\"")]
                 return
             }

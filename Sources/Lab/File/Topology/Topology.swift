@@ -168,7 +168,8 @@ public struct Topology: Sendable {
     /// Warnings about captured values that a command gets only if they have no special characters.
     public var lostValues: [Diagnostic] {
         let captured = Set(steps.flatMap(\.captures).map(\.variable))
-        return steps.flatMap { [$0] + ($0.exercise?.checks.map(\.probe) ?? []) }.flatMap { step -> [Diagnostic] in
+        let all = steps.flatMap { [$0] + ($0.exercise.map { $0.checks.map(\.probe) + $0.afterRestart } ?? []) }
+        return all.flatMap { step -> [Diagnostic] in
             guard case .run(let source, _) = step.action else { return [] }
             let text = VariableText(source)
             let command = text.filled { variables[$0] ?? "${\(ShellData.variable(for: $0))}" }

@@ -52,6 +52,15 @@ import Testing
         #expect(failed.name == "look" && failed.complaint.contains("one: afterRestart 1"))
     }
 
+    @Test func `a run with undos fails in a lesson that does not save light machines`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        var options = LabRunner.Options()
+        options.triesUndo = true
+        let report = try await LabRunner(lightLab(lesson, settings: ""), options: options).run()
+        #expect(report.results.first { $0.hasFailed }?.complaint.contains("restartable: true") == true)
+    }
+
     @Test func `an undo removes a machine that the exercise has added, and keeps the others`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }
@@ -65,13 +74,14 @@ import Testing
         #expect(lesson.lab.fleet.calls.count { $0 == "create a" } == 1)
     }
 
-    @Test(arguments: [true, false]) func `only a proof of a lesson needs the fault that it heals`(isProof: Bool) async throws {
+    @Test func `a preparation needs the fault that it heals in a run, but not in an undo`() async throws {
         let fixture = LabFixture()
         defer { fixture.end() }
         let lab = try fixture.workspace(
-            "name: t\nstrict: true\nmachines: {a: none}\nsteps: [{fault: {heal: a}, proof: \(isProof)}, {text: Look}]")
+            "name: t\nstrict: true\nmachines: {a: none}\nsteps: [{fault: {heal: a}}, {text: Look}]")
         _ = try await LabUp(lab).run()
-        #expect(try await LabRunner(lab).run().results[0].hasFailed == isProof)
+        #expect(try await LabRunner(lab).run().results[0].hasFailed)
+        #expect(try await LessonUndo(lab: lab).back(toStep: 2).0.step == 1)
     }
 
     @Test func `the work of a learner who was ahead is saved, too`() async throws {

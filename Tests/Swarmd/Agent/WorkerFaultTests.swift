@@ -127,14 +127,14 @@ struct WorkerFaultTests {
         }
     }
 
-    @Test
-    func `a health check decides when a task runs and fails`() async throws {
+    @Test(arguments: [true, false])
+    func `a health check decides when a task runs and fails`(emitsEvent: Bool) async throws {
         try await WorkerFixture.with { fixture in
             let task = TaskRecord.sample { $0.healthcheck = Healthcheck(test: ["CMD", "true"]) }
             await fixture.assign(task, complete: true)
             _ = try await fixture.wait("the start") { await fixture.status(of: task.id)?.container?.pid ?? 0 > 0 ? true : nil }
             #expect(await fixture.status(of: task.id)?.state == .starting)
-            await fixture.engine.set(health: "healthy", of: task.id)
+            await fixture.engine.set(health: "healthy", of: task.id, emitsEvent: emitsEvent)
             _ = try await fixture.wait(for: task.id, .running)
             await fixture.engine.set(health: "unhealthy", of: task.id)
             let failed = try await fixture.wait(for: task.id, .failed)

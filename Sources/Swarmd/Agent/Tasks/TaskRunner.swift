@@ -3,7 +3,7 @@ import DockerAPIClient
 import Logging
 import SwarmModel
 
-/// Runs one task: creates, starts, watches, stops and removes its container. It waits for events instead of polling.
+/// Runs one task: creates, starts, watches, stops and removes its container. It follows the engine's events.
 actor TaskRunner {
     private var task: TaskRecord
     private var stateMachine: TaskStateMachine
@@ -268,13 +268,12 @@ extension TaskRunner {
             update(from: found)
             return await redirectNames(of: found)
         }
-        switch health {
-        case .healthy:
-            health = nil
-            try await refresh()
-        case .unhealthy: try await stopUnhealthy()
-        default: await waitForChange()
-        }
+        // A busy engine can drop an event, and it reports each change of health only once.
+        if health == nil { await waitForChange(atMost: context.retryDelay * 5) }
+        guard exit == nil, !isGone, !isDetached else { return }
+        if health == .unhealthy { return try await stopUnhealthy() }
+        health = nil
+        try await refresh()
     }
 
     /// Keeps the engine from answering with addresses in the ingress network. See `NameRedirection`.

@@ -83,10 +83,10 @@ actor FakeEngine {
         finish(id, code: code, emitsEvent: emitsEvent)
     }
 
-    func set(health: String, of task: String) {
+    func set(health: String, of task: String, emitsEvent: Bool = true) {
         guard let id = container(of: task)?.id else { return }
         containers[id]?.health = health
-        emit("health_status: \(health)", id)
+        if emitsEvent { emit("health_status: \(health)", id) }
     }
 
     func vanish(_ task: String) {

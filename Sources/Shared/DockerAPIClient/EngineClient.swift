@@ -7,7 +7,7 @@ import NIOSSL
 
 /// Calls the Docker Engine API, over a unix socket or TLS.
 ///
-/// Each request uses its own connection, so a restart of the engine breaks only the requests in progress. Requests name no API version, so
+/// Each call uses its own connection, so a restart of the engine breaks only the requests in progress. Requests name no API version, so
 /// the engine uses its newest.
 public struct EngineClient: Sendable {
     package let address: EngineAddress
@@ -117,15 +117,26 @@ public struct EngineClient: Sendable {
     private func exchange<Result: Sendable>(
         _ request: Request, read: (HTTPResponseHead, inout ResponseStream) async throws -> Result
     ) async throws -> Result {
-        let channel = try await connect(timeout: min(request.timeout ?? Self.maxConnectTimeout, Self.maxConnectTimeout))
-        let timer = EngineTimer(channel.channel, timeout: request.timeout)
+        try await exchange([request], timeout: request.timeout, read: read)[0]
+    }
+
+    /// Sends requests one after the other over one connection. `read` has to read each response but the last to its end.
+    private func exchange<Result: Sendable>(
+        _ requests: [Request], timeout: TimeAmount?, read: (HTTPResponseHead, inout ResponseStream) async throws -> Result
+    ) async throws -> [Result] {
+        let channel = try await connect(timeout: min(timeout ?? Self.maxConnectTimeout, Self.maxConnectTimeout))
+        let timer = EngineTimer(channel.channel, timeout: timeout)
         defer { timer.cancel() }
         do {
             return try await channel.executeThenClose { inbound, outbound in
-                try await outbound.write(contentsOf: parts(of: request))
                 var body = ResponseStream(inbound.makeAsyncIterator())
-                let head = try await body.head()
-                return try await read(head, &body)
+                var results: [Result] = []
+                for (index, request) in requests.enumerated() {
+                    try await outbound.write(contentsOf: parts(of: request, isLast: index == requests.count - 1))
+                    let head = try await body.head()
+                    results.append(try await read(head, &body))
+                }
+                return results
             }
         } catch  where error is IOError || error is ChannelError || error is HTTPParserError {
             try Task.checkCancellation()
@@ -152,8 +163,8 @@ public struct EngineClient: Sendable {
         }
     }
 
-    private func parts(of request: Request) -> [HTTPClientRequestPart] {
-        var headers = HTTPHeaders([("Host", "docker"), ("Connection", "close")])
+    private func parts(of request: Request, isLast: Bool) -> [HTTPClientRequestPart] {
+        var headers = HTTPHeaders([("Host", "docker"), ("Connection", isLast ? "close" : "keep-alive")])
         for (name, value) in request.headers { headers.add(name: name, value: value) }
         if let body = request.body {
             headers.add(name: "Content-Type", value: "application/json")
@@ -190,6 +201,17 @@ extension EngineClient {
     public func services() async throws -> [SwarmService] { try await get("/services") }
     public func tasks() async throws -> [SwarmTask] { try await get("/tasks") }
     public func networks() async throws -> [DockerNetwork] { try await get("/networks") }
+
+    /// Lists nodes, services and tasks with one TLS handshake, which costs more than the lists.
+    package func nodesServicesAndTasks() async throws -> ([SwarmNode], [SwarmService], [SwarmTask]) {
+        let requests = ["/nodes", "/services", "/tasks"].map { Request(.GET, $0) }
+        let lists = try await exchange(requests, timeout: .minutes(3)) { head, body in
+            let response = Response(head, try await body.collect(upTo: Self.maxResponseSize))
+            guard response.status < 400 else { throw response.error }
+            return response
+        }
+        return try (lists[0].decode([SwarmNode].self), lists[1].decode([SwarmService].self), lists[2].decode([SwarmTask].self))
+    }
 
     /// Timeout for starting or joining a swarm. The manager's store starts meanwhile, which takes minutes on a busy, emulated machine.
     private static var membershipTimeout: TimeAmount { .minutes(5) }

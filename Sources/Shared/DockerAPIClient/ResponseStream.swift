@@ -8,7 +8,9 @@ public struct ResponseStream {
 
     init(_ parts: NIOAsyncChannelInboundStream<HTTPClientResponsePart>.AsyncIterator) { self.parts = parts }
 
+    /// Begins the next response.
     mutating func head() async throws -> HTTPResponseHead {
+        isOver = false
         while let part = try await parts.next() {
             // Skip informational responses, such as 100.
             if case .head(let head) = part, head.status.code >= 200 { return head }

@@ -41,6 +41,10 @@ struct EngineSwarm: SwarmClient {
     func tasks() async throws -> [SwarmTask] { try await engine.tasks() }
     func networks() async throws -> [DockerNetwork] { try await engine.networks() }
 
+    func nodesServicesAndTasks() async throws -> ([SwarmNode], [SwarmService], [SwarmTask]) {
+        try await engine.nodesServicesAndTasks()
+    }
+
     func follow(_ changed: @escaping @Sendable () -> Void) async throws {
         var request = EngineClient.Request(.GET, "/events")
         // Health checks also cause events.

@@ -22,10 +22,17 @@ public protocol SwarmClient: Sendable {
     func services() async throws -> [SwarmService]
     func tasks() async throws -> [SwarmTask]
     func networks() async throws -> [DockerNetwork]
+    func nodesServicesAndTasks() async throws -> ([SwarmNode], [SwarmService], [SwarmTask])
 
     /// Calls `changed` after each start and end of a container, and each change of the swarm, until the connection ends. Every machine
     /// serves this request.
     func follow(_ changed: @escaping @Sendable () -> Void) async throws
+}
+
+extension SwarmClient {
+    public func nodesServicesAndTasks() async throws -> ([SwarmNode], [SwarmService], [SwarmTask]) {
+        try await (nodes(), services(), tasks())
+    }
 }
 
 extension SwarmNode {

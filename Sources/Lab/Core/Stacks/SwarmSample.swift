@@ -11,7 +11,7 @@ package struct SwarmSample: Sendable {
     }
 
     package init(from swarm: any SwarmClient) async throws {
-        self.init(nodes: try await swarm.nodes(), services: try await swarm.services(), tasks: try await swarm.tasks())
+        (nodes, services, tasks) = try await swarm.nodesServicesAndTasks()
     }
 
     /// Asks the machines of a lab in turn. Returns nil if none answers as a manager.

@@ -2,10 +2,9 @@ import Synchronization
 
 /// Distinguishes this process's nftables transactions from those of other programs.
 ///
-/// The kernel announces each transaction with the process ID that caused it (`NFTA_GEN_PROC_PID`). That ID belongs to the initial
-/// PID namespace, so in any other namespace all transactions appear foreign.
+/// The kernel announces each transaction with the process ID that caused it.
 public final class LocalTransactionTracker: Sendable {
-    /// Limits memory in PID namespaces where no announcement ever matches.
+    /// Limits memory if announcements do not match.
     static let capacity = 16
 
     private struct State {

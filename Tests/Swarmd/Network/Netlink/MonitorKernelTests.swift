@@ -57,8 +57,9 @@ struct MonitorKernelTests {
         try host.sh("nft 'table inet swarmd { chain a { counter; }; }; table ip other { set s { type ipv4_addr; }; }'")
         let made = await next()
         #expect(made?.tables == ["swarmd", "other"] && made?.program == "nft" && made?.process ?? 0 > 0)
-        try host.sh("nft add element ip other s { 10.0.0.1 }")
-        #expect(await next()?.tables == ["other"])
+        try host.sh("unshare --pid --fork nft add element ip other s { 10.0.0.1 }")
+        let inContainer = await next()
+        #expect(inContainer?.tables == ["other"] && inContainer?.process == 1)
         try host.sh("nft flush ruleset")
         #expect(await next()?.tables == ["swarmd", "other"])
     }

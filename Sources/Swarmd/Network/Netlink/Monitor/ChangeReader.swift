@@ -37,9 +37,10 @@ struct ChangeReader: Sendable {
             return nil
         }
         defer { tables = [] }
+        // The kernel numbers a process's first socket after it. `NFTA_GEN_PROC_PID` would be wrong in a container.
         return .ruleset(
             RulesetChange(
                 tables: tables, program: attributes.text(Int(NFTA_GEN_PROC_NAME.rawValue)),
-                process: attributes.networkNumber(Int(NFTA_GEN_PROC_PID.rawValue))))
+                process: message.port))
     }
 }

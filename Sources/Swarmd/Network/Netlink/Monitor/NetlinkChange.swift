@@ -15,6 +15,6 @@ public struct RulesetChange: Sendable, Equatable {
     public var tables: Set<String>
     /// Name of the program that made the change, such as `nft`.
     public var program: String?
-    /// Its process ID.
+    /// Its process ID, in its own PID namespace.
     public var process: UInt32?
 }

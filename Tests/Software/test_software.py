@@ -43,6 +43,13 @@ def test_each_database_gets_writes_without_an_option_and_light_machines_do_not_j
     assert update["verdict"] == "survived"
     # MongoDB's default confirms a write before its journal has it.
     assert blackout["verdict"] == "unknown" or [damage["service"] for damage in blackout["damages"]] == ["mongo"]
+    late = {doubt.split()[0]: doubt.split()[-1] for doubt in blackout["doubts"] if "can lose writes" in doubt}
+    assert late == {
+        "mariadb": "innodb_flush_log_at_trx_commit=2",
+        "mongo": "replication=off",
+        "postgres": "fsync=off",
+        "valkey": "appendfsync=everysec",
+    }
 
 
 @pytest.mark.parametrize(("others", "harmed"), [((), {"postgres", "redis"}), (("power-safe.yaml",), set())], ids=["unsafe", "safe"])
@@ -78,12 +85,16 @@ def test_redis_without_a_volume_loses_its_writes_and_gets_no_second_primary() ->
     assert "# BY HAND: first copy" in Path("survive.override.yaml").read_text()
 
 
-def test_a_volume_at_the_wrong_path_fails_the_update() -> None:
+def test_a_volume_at_the_wrong_path_fails_all_trials_and_the_override_leaves_only_unsynced_writes() -> None:
     choose("queue")
-    report = survive(*ALONE, "--only=update")
+    report = survive(*ALONE)
     assert "mount a named volume at /data" in report["dangers"][0]["text"]
     assert "lostWrites redis" in damages(report)["update:redis"]
-    assert [trial["verdict"] for trial in report["trialsWithAdvice"]] == ["survived"]
+    assert {trial["verdict"] for trial in report["trials"]} == {"failed"}
+    rest = {trial["id"]: trial["verdict"] for trial in report["trialsWithAdvice"] if trial["verdict"] != "survived"}
+    assert rest == dict.fromkeys(["kill:redis", "power:manager-1", "blackout"], "failed")
+    assert report["droppedAdvice"] == []
+    assert any("--appendfsync always" in note for note in report["notes"])
 
 
 @pytest.mark.parametrize("stack", ["overlap", "overlap-files"])

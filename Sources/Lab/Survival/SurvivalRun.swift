@@ -9,6 +9,8 @@ import Synchronization
 
 /// Finds out whether a stack survives updates and faults, and which changes help it.
 package struct SurvivalRun: Sendable {
+    private typealias Search = (symptom: Symptom, proofs: [Proof])
+
     private let stack: Stack
     private let files: [URL]
     private let options: SurvivalOptions
@@ -82,7 +84,9 @@ package struct SurvivalRun: Sendable {
                     labs.events(.note("Only \((created.count + 1).counted("swarm")) could be created"))
                 }
                 let pool = SwarmPool(first + created, survey: survey, options: options, events: labs.events)
-                (report.results, report.proofs) = await results(of: plan, survey: survey, on: pool)
+                let (results, searches) = await results(of: plan, survey: survey, on: pool)
+                (report.results, report.proofs) = (results, searches.flatMap(\.proofs))
+                report.uncured = searches.filter(\.proofs.isEmpty).map(\.symptom)
                 let check = OverrideCheck(
                     baseline: report.results, twins: plan.twins, tolerance: survey.requestTimeout * 2.5, expect: pool.expect,
                     run: pool.run)
@@ -102,34 +106,46 @@ package struct SurvivalRun: Sendable {
         }
     }
 
-    /// Does the trials and proves their advice, until the task is cancelled. The trials of services come first, so that their advice, whose
-    /// attempts follow each other, can be tried beside the trials of nodes.
-    private func results(of plan: TrialPlan, survey: Survey, on pool: SwarmPool) async -> ([TrialResult], [Proof]) {
-        @Sendable func prove(_ symptoms: [Symptom]) async -> [Proof] {
+    /// Does the trials and proves their advice, until the task is cancelled. The attempts for one advice follow each other, so
+    /// those for rollouts begin beside the trials of nodes.
+    private func results(of plan: TrialPlan, survey: Survey, on pool: SwarmPool) async -> ([TrialResult], [Search]) {
+        @Sendable func prove(_ symptoms: [Symptom]) async -> [Search] {
             guard options.seeksAdvice else { return [] }
-            pool.expect(symptoms.map(\.maxAttempts).reduce(0, +))
-            return await Self.completed(symptoms) { symptom in
-                var attempts = 0
-                let proof = try await Proof.find(for: symptom) { trial, changes in
-                    attempts += 1
-                    return try await pool.run(trial, with: changes)
-                }
-                pool.expect(attempts - symptom.maxAttempts)
-                return proof
+            return await Self.completed(symptoms.filter { !$0.isTwin }) { symptom in
+                let twin = symptoms.first { $0.isTwin && $0.before.trial == symptom.trial }
+                return (symptom, try await Self.proofs(of: symptom, twin: twin, on: pool))
             }
         }
         @Sendable func repeatedly(_ trial: Trial) async -> TrialResult? {
             let runs = await Self.completed(Array(0..<options.repetitions)) { _ in try await pool.run(trial) }
             return runs.isEmpty ? nil : .worst(of: runs)
         }
-        pool.expect(plan.trials.count * options.repetitions)
+        // Most stacks get advice, so the estimate includes its check until that announces its own trials.
+        let checks = options.seeksAdvice ? plan.trials.count : 0
+        pool.expect(plan.trials.count * options.repetitions + checks)
+        defer { pool.expect(-checks) }
+        // Few of these wait for a swarm at a time, so that the others get their turns.
+        async let faults = Self.completed(
+            plan.trials.filter { $0.service == nil && !$0.changesRelease }, limit: pool.size, repeatedly)
         let first = await Self.completed(plan.trials.filter { $0.service != nil || $0.changesRelease }, repeatedly)
         async let early = prove(
             survey.services.flatMap { Symptom.ofRollouts(of: $0, in: first, twins: plan.twins, survey: survey) })
-        let faults = plan.trials.filter { $0.service == nil && !$0.changesRelease }
-        let all = first + (await Self.completed(faults, limit: pool.size, repeatedly))
+        let all = await first + faults
         let late = await prove(survey.services.flatMap { Symptom.ofFaults(of: $0, in: all, survey: survey) })
         return (all, await early + late)
+    }
+
+    private static func proofs(of symptom: Symptom, twin: Symptom?, on pool: SwarmPool) async throws -> [Proof] {
+        var unused = symptom.expectedAttempts + (twin?.expectedAttempts ?? 0)
+        pool.expect(unused)
+        defer { pool.expect(-unused) }
+        func run(_ trial: Trial, with changes: StackOverride) async throws -> TrialResult {
+            unused -= 1
+            return try await pool.run(trial, with: changes)
+        }
+        guard let proof = try await Proof.find(for: symptom, run: run) else { return [] }
+        guard let twin, let second = try? await proof.transferred(to: twin, run: run) else { return [proof] }
+        return [proof, second]
     }
 
     /// Works on the elements at once, and returns the results that were complete before a cancellation, in order.
@@ -169,7 +185,9 @@ package struct SurvivalRun: Sendable {
         // An update that starts first runs twice as many tasks.
         let memory = max(2 * (before.freeMemory - after.freeMemory), machines * (topology.isLight ? 250 : 1024))
         let machinesPerProcessor = survey.isEmulated ? 1 : 3
-        let byProcessors = after.processors * machinesPerProcessor / max(machines, survey.services.count / 2)
+        // The stack and its clients need as much on a single machine as on two.
+        let byProcessors =
+            after.processors * machinesPerProcessor / max(machines, survey.services.count / 2, survey.isEmulated ? 1 : 2)
         return max(1, min(1 + (after.freeMemory - 1024) / memory, byProcessors, 16))
     }
 }

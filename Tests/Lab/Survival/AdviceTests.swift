@@ -30,6 +30,30 @@ import Testing
         #expect(keys == ["deploy.update_config.order", "healthcheck.test"])
     }
 
+    @Test(arguments: [true, false]) func `a rollback gets the cure of its update only if that helps it, too`(helps: Bool)
+        async throws
+    {
+        let project = try Project(web: "init: true")
+        let found = Symptom.ofRollouts(
+            of: project.services[0], in: [TrialResult(.update, failed: 60)], twins: try project.plan().twins,
+            survey: project.survey)
+        let update = Proof(symptom: found[0], remedies: found[0].candidates.suffix(1), after: TrialResult(.update))
+        var tried: [Trial.Kind] = []
+        let proof = try await update.transferred(to: found[1]) { trial, _ in
+            tried.append(trial.kind)
+            return TrialResult(.rollback, failed: helps ? 0 : 60)
+        }
+        #expect(proof?.remedies.map(\.key) == (helps ? ["deploy.rollback_config.order"] : nil))
+        #expect(tried == (helps ? [.rollback] : [.rollback, .rollback]))
+    }
+
+    @Test func `a busy computer does not prove a change by hiding that the service is down`() async throws {
+        var result = TrialResult(.release, failed: 60, damage: .down)
+        result.addFindings(of: TrialResult(.release, damage: .lostData))
+        let symptom = try #require(symptoms(try Project(web: "init: true"), [result]).first)
+        #expect(try await Proof.find(for: symptom) { _, _ in result.onBusyComputer } == nil)
+    }
+
     @Test func `of two cures, the one for a key of the user is advised`() async throws {
         let keys = try await proved {
             $0.rollout("update_config").startsFirst || $0.rollout("update_config").parallelism == 1 ? 0 : 60

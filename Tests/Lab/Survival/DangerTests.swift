@@ -3,6 +3,14 @@ import Testing
 @testable import LabSurvival
 
 @Suite struct DangerTests {
+    @Test(arguments: [
+        ("appendonly yes appendfsync everysec", "appendfsync=everysec"), ("appendonly no appendfsync always", "appendonly=no"),
+        ("fsync on synchronous_commit off", "synchronous_commit=off"), ("fsync on synchronous_commit local", nil), ("", nil),
+    ])
+    func `the settings of a server show whether it syncs late`(output: String, late: String?) {
+        #expect(Database.lateSync(in: output.split(separator: " ").map(String.init)) == late)
+    }
+
     /// Returns the keys of the dangers, with `!` for a fatal one.
     private func dangers(_ services: String, volume: String = "") throws -> String {
         let project = try Project("services: {\(services)}\nvolumes: {data: {\(volume)}}")

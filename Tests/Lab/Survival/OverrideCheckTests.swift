@@ -58,6 +58,18 @@ import Testing
         }
     }
 
+    @Test func `advice is not blamed for damage that a busy computer has hidden before`() {
+        var result = TrialResult(.kill, damage: .lostData)
+        result.addFindings(of: TrialResult(.kill, damage: .down))
+        let check = OverrideCheck(baseline: [result.onBusyComputer], tolerance: .zero) { _, _ in TrialResult(.kill) }
+        #expect(check.harm(in: result) == nil)
+    }
+
+    @Test func `advice is not blamed for machines that no longer start`() async throws {
+        let outcome = try await check { _ in TrialResult(trial: TrialResult(.kill).trial, error: "no space left on device") }
+        #expect(outcome.dropped.isEmpty && outcome.results.last?.error != nil)
+    }
+
     @Test func `less damage is worth a longer outage`() {
         let check = OverrideCheck(baseline: [TrialResult(.update, damage: .sharedVolume)], tolerance: .seconds(5)) { _, _ in
             throw CancellationError()

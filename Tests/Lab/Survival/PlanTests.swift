@@ -5,6 +5,14 @@ import Testing
 @testable import LabSurvival
 
 @Suite struct PlanTests {
+    @Test func `a single node is not cut off`() throws {
+        let services = try Project(web: "init: true").services
+        let layout = Layout(for: services, managers: 1, workers: nil)
+        #expect(try !TrialPlan(services: services, layout: layout, only: []).trials.contains { $0.kind == .cut })
+        let error = #expect(throws: (any Error).self) { try TrialPlan(services: services, layout: layout, only: ["cut"]) }
+        #expect(error.map { "\($0)" }?.contains("needs a second node") == true)
+    }
+
     @Test func `trials that cannot differ are left out`() throws {
         let plan = try Project(web: "deploy: {replicas: 3}").plan()
         #expect(

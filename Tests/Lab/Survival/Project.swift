@@ -55,6 +55,12 @@ final class Project {
 }
 
 extension TrialResult {
+    var onBusyComputer: TrialResult {
+        var result = self
+        result.record(load: HostLoad.limit * 2)
+        return result
+    }
+
     /// A result of 100 requests, five a second, of which the first ones have failed.
     init(_ kind: Trial.Kind, _ subject: String = "web", failed: Int = 0, damage: Damage.Kind? = nil, text: String = "harm") {
         self.init(trial: Trial(kind: kind, subject: subject), duration: .seconds(20))

@@ -7,6 +7,22 @@ import Testing
 @testable import LabSurvival
 
 @Suite struct SurvivalReportTests {
+    @Test func `a repetition without a result does not hide the others`() throws {
+        let result = TrialResult.worst(of: [TrialResult(.kill), TrialResult(.kill).onBusyComputer, TrialResult(.kill)])
+        let report = try Project(web: "init: true").report([result])
+        #expect(report.exitStatus == 2 && report.text.contains("2 runs, of which 0 failed, and 1 more had no result"))
+    }
+
+    @Test func `the report names the safe settings of a database that loses writes in its new volume`() throws {
+        let project = try Project(web: "init: true")
+        var survey = project.survey
+        survey.stores = [.init(service: "web", fullName: "shop_web", kind: .redis, port: 6379)]
+        var report = try project.report([TrialResult(.kill, damage: .lostData)], survey: survey)
+        #expect(!report.text.contains("--appendfsync always"))
+        report.resultsWithAdvice = [TrialResult(.kill, damage: .lostWrites)]
+        #expect(report.text.contains("--appendfsync always"))
+    }
+
     @Test func `an outage only fails with a limit, and lost data always do`() throws {
         let project = try Project(web: "init: true")
         let outage = [TrialResult(.update, failed: 30)]

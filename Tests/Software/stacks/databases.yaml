@@ -1,16 +1,18 @@
-# Each kind of database with safe settings, and with credentials in the places that people use.
+# Each kind of database, with credentials in the places that people use. Only mysql and redis sync each write.
 x-pinned: &pinned
   placement: {constraints: [node.labels.db == true]}
   restart_policy: {delay: 1s}
 services:
   postgres:
     image: trial/postgres:15
+    command: -c fsync=off
     environment: {POSTGRES_USER: shop, POSTGRES_DB: orders, POSTGRES_PASSWORD_FILE: /run/secrets/password}
     secrets: [password]
     volumes: [postgres:/var/lib/postgresql/data]
     deploy: *pinned
   mariadb:
     image: trial/mariadb:10
+    command: --innodb-flush-log-at-trx-commit=2
     environment: {MARIADB_ROOT_PASSWORD: example}
     volumes: [mariadb:/var/lib/mysql]
     deploy: *pinned

@@ -6,8 +6,7 @@ services:
     volumes: [redis:/data]
   postgres:
     image: trial/postgres:15
-    # On an emulated machine, an acknowledgement may take longer to reach the host than the default delay of 200 ms.
-    command: -c synchronous_commit=off -c wal_writer_delay=10s
+    command: -c synchronous_commit=off
     environment: {POSTGRES_PASSWORD: example}
     volumes: [postgres:/var/lib/postgresql/data]
 volumes: {redis: {}, postgres: {}}

@@ -19,7 +19,7 @@ struct Proof: Sendable {
         let all = try await attempt(symptom.candidates)
         var best = symptom.isBetter(all.after, than: symptom.before) ? all : nil
         // A remedy can also spoil the others, as start-first does where no node has room.
-        let mayBeSpoilt = all.after.error != nil || symptom.isBetter(symptom.before, than: all.after)
+        let mayBeSpoilt = all.after.error != nil && !all.after.isBusy || symptom.isBetter(symptom.before, than: all.after)
         guard best != nil || mayBeSpoilt else { return nil }
         for remedy in symptom.candidates {
             let rest = (best ?? all).remedies.filter { $0 != remedy }
@@ -32,6 +32,16 @@ struct Proof: Sendable {
         // Fewer failed requests may be the effect of a quieter computer, so the trial runs once more without the change.
         let control = try await run(symptom.trial, StackOverride())
         return control.error == nil && symptom.isBetter(best.after, than: control) ? best : nil
+    }
+
+    /// Tries the cure of an update on the rollback that it stands for, which saves a second search.
+    func transferred(to twin: Symptom, run: (Trial, StackOverride) async throws -> TrialResult) async throws -> Proof? {
+        let keys = remedies.flatMap { [$0.key, $0.key.replacing("update_config", with: "rollback_config")] }
+        let same = twin.candidates.filter { keys.contains($0.key) }
+        guard !same.isEmpty else { return nil }
+        let after = try await run(twin.trial, StackOverride(same.map(\.override)))
+        guard twin.isBetter(after, than: twin.before) else { return try await Self.find(for: twin, run: run) }
+        return Proof(symptom: twin, remedies: same, after: after)
     }
 }
 

@@ -53,8 +53,12 @@ struct OverrideCheck: Sendable {
         let own = baseline.filter { $0.trial == (twins.first { $0.trial == after.trial }?.same ?? after.trial) }
         let befores = (own + [control].compactMap(\.self)).filter { $0.error == nil }
         guard !befores.isEmpty, !(after.isBusy && after.error != nil) else { return nil }
-        if let error = after.error { return error }
-        func weight(_ result: TrialResult, _ service: String) -> Int { result.damages.filter { $0.service == service }.weight }
+        // The changes are not to blame if the trial cannot be done without them either.
+        if let error = after.error { return control?.error == nil || control?.isBusy == true ? error : nil }
+        let showsAll = befores.contains(where: \.isConclusive)
+        func weight(_ result: TrialResult, _ service: String) -> Int {
+            result.damages.filter { $0.service == service && (showsAll || $0.kind.isCertain) }.weight
+        }
         if let damage = after.damages.last(where: { damage in
             befores.allSatisfy { weight($0, damage.service) < weight(after, damage.service) }
         }) {
@@ -117,7 +121,7 @@ struct OverrideCheck: Sendable {
     private func culprits(among remedies: [Remedy], in trial: Trial) async throws -> [Remedy] {
         for remedy in remedies where remedies.count > 1 {
             let result = try await run(trial, StackOverride(remedies.filter { $0 != remedy }.map(\.override)))
-            if result.error == nil, harm(in: result) == nil { return [remedy] }
+            if result.isConclusive, harm(in: result) == nil { return [remedy] }
         }
         return remedies
     }

@@ -11,8 +11,11 @@ struct Symptom: Sendable {
     /// The remedy that is most likely needed comes last.
     let candidates: [Remedy]
 
-    /// The number of trials that the search for a proof needs at most.
-    var maxAttempts: Int { (candidates.count == 1 ? 1 : candidates.count + 1) + (countsRequests ? 1 : 0) }
+    /// True for a rollback that has not run, because the update stands for it.
+    var isTwin: Bool { trial != before.trial }
+
+    /// The number of trials that the search for a proof is likely to need.
+    var expectedAttempts: Int { isTwin ? 1 : (candidates.count == 1 ? 1 : candidates.count + 1) + (countsRequests ? 1 : 0) }
 
     func damages(in result: TrialResult) -> [Damage] {
         result.damages.filter { $0.service == service && kinds.contains($0.kind) }
@@ -20,7 +23,7 @@ struct Symptom: Sendable {
 
     /// Returns true if one result is better than another by more than chance: with less damage, or far fewer failed requests.
     func isBetter(_ result: TrialResult, than other: TrialResult) -> Bool {
-        guard result.error == nil else { return false }
+        guard result.isConclusive else { return false }
         guard other.error == nil else { return true }
         let (own, others) = (damages(in: result).weight, damages(in: other).weight)
         guard own == others else { return own < others }

@@ -55,6 +55,17 @@ enum Database: String, Sendable, CaseIterable {
         }
     }
 
+    /// Returns the first setting with which a server acknowledges a write before it is synced, as `name=value`.
+    ///
+    /// - Parameter lines: names, each followed by its value.
+    static func lateSync(in lines: [String]) -> String? {
+        let late: Set = [
+            "fsync=off", "synchronous_commit=off", "innodb_flush_log_at_trx_commit=0", "innodb_flush_log_at_trx_commit=2",
+            "appendonly=no", "appendfsync=everysec", "appendfsync=no", "replication=off",
+        ]
+        return zip(lines, lines.dropFirst()).map { "\($0)=\($1)" }.first(where: late.contains)
+    }
+
     /// Returns the folder with the data of a service; nil if its settings may choose another one than the official image.
     func folder(of service: ServiceOutline) -> String? {
         let isMoved = service.commandText.contains(#/--(dir|datadir|dbpath|config|defaults-file)\b|\.conf\b|data_directory|-D /#)

@@ -28,7 +28,8 @@ struct TrialPlan: Sendable {
         let nodes = (layout.nodes.dropFirst() + layout.nodes.prefix(1)).filter { tenants[$0.name] != [] }
         var all = hasFormerRelease ? Trial.Kind.ofReleases.map { Trial(kind: $0, subject: "") } : []
         all += services.flatMap { service in Trial.Kind.ofServices.map { Trial(kind: $0, subject: service.name) } }
-        all += nodes.flatMap { node in Trial.Kind.ofNodes.map { Trial(kind: $0, subject: node.name) } }
+        let faults = Trial.Kind.ofNodes.filter { $0 != .cut || layout.nodes.count > 1 }
+        all += nodes.flatMap { node in faults.map { Trial(kind: $0, subject: node.name) } }
         all += [Trial(kind: .leader, subject: layout.leader), Trial(kind: .blackout, subject: "")]
 
         let words = words.flatMap { $0.split { $0 == "," || $0.isWhitespace } }.map { $0.lowercased() }
@@ -41,6 +42,9 @@ struct TrialPlan: Sendable {
         if let word = words.first(where: { !known.contains($0) }) {
             if Trial.Kind.ofReleases.map(\.rawValue).contains(word) {
                 throw LabError("--only \(word) needs the Compose file of the former release: add --from FILE")
+            }
+            if word.prefix(while: { $0 != ":" }) == Trial.Kind.cut.rawValue, !faults.contains(.cut) {
+                throw LabError("--only \(word) needs a second node to be cut off from: add --workers 1")
             }
             let meant = Spelling.closest(to: word, among: known.sorted()).map { "; did you mean \"\($0)\"?" } ?? ""
             throw LabError(

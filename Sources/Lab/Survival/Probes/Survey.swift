@@ -17,6 +17,8 @@ struct Survey: Sendable {
         let fullName: String
         let kind: Database
         let port: Int
+        /// The setting with which it acknowledges a write before it is synced.
+        var lateSync: String?
     }
 
     /// The services that keep running.
@@ -49,6 +51,8 @@ struct Survey: Sendable {
 
     /// The time after which a request has failed. An emulated machine that starts a task answers after seconds.
     var requestTimeout: Duration { chosenRequestTimeout ?? .seconds(isEmulated ? 10 : 2) }
+    /// The time between two samples of the swarm.
+    var pollInterval: Duration { isEmulated ? .seconds(2) : .milliseconds(700) }
     /// The time after which a service that runs has to answer.
     var patience: Duration { startTime * 3 + requestTimeout * 15 }
 

@@ -69,12 +69,18 @@ extension SurvivalReport {
         notes += survey.unwritable.sorted { $0.key < $1.key }.map {
             "\($0) takes no writes (\($1)): check it with --write and --read"
         }
-        notes += survey.stores.filter { store in
-            results.contains { result in
+        notes += survey.stores.compactMap { store in
+            func losesOnlyWrites(_ result: TrialResult) -> Bool {
                 result.damages.filter { $0.service == store.service && $0.isFatal }.map(\.kind) == [.lostWrites]
             }
-        }.map { "\($0.service) has kept its volume, but not all writes. \($0.kind.durability)" }
+            let note = "\(store.service) has kept its volume, but not all writes. \(store.kind.durability)"
+            if results.contains(where: losesOnlyWrites) { return note }
+            return resultsWithAdvice.contains(where: losesOnlyWrites) ? "With the changes, \(note)" : nil
+        }
         notes += survey.notes + options.supply.notes + droppedAdvice
+        notes += uncured.map {
+            "Tried for \($0.service) in \"\($0.trial.title)\", without a clear gain: \($0.candidates.map(\.change).joined(separator: "; "))"
+        }
         let used = results.flatMap(acceptances).map(\.acceptance) + Danger.all(in: stack).compactMap(acceptance)
         notes += options.accepted.filter { !used.contains($0) }.map {
             "x-swarmlab accepts \($0.finding)\($0.service.map { " of \($0)" } ?? ""), which this run has not found"
@@ -99,7 +105,7 @@ extension SurvivalReport {
         guard !proofs.isEmpty else { return nil }
         guard !resultsWithAdvice.isEmpty else { return "The changes were not tried together, so they may do harm" }
         // A trial needs both results to be compared.
-        let open = Set((results + resultsWithAdvice).filter { $0.error != nil }.map(\.trial.id)).sorted()
+        let open = Set((results + resultsWithAdvice).filter { !$0.isConclusive }.map(\.trial.id)).sorted()
         let failed = resultsWithAdvice.filter { verdict(of: $0) == .failed }.map(\.trial.id)
         return "With all changes together: \(tally(of: resultsWithAdvice)). "
             + (open.isEmpty ? "None is worse than before" : "They may do harm in \(open.joined(separator: ", "))")
@@ -164,7 +170,7 @@ extension SurvivalReport {
 
     /// Returns the sentences beside the figures of a trial.
     func comments(on result: TrialResult) -> [String] {
-        if let error = result.error { return [result.isBusy ? error : "could not be done: \(error)"] }
+        if let error = result.error { return [result.isBusy ? error : "could not be done: \(error)"] + result.remarks }
         let failures = failures(of: result)
         return failures + acceptances(in: result).map { "accepted: \($0.text) (\($0.acceptance.reason))" }
             + result.damages.filter { !$0.isFatal }.map(\.text) + result.remarks + (failures.isEmpty ? doubts(about: result) : [])

@@ -25,6 +25,8 @@ package struct SurvivalReport: Sendable {
     var duration = Duration.zero
     var results: [TrialResult] = []
     var proofs: [Proof] = []
+    /// The symptoms for which no remedy was proved.
+    var uncured: [Symptom] = []
     /// The trials with all advice at once; empty without advice, and after an interruption.
     var resultsWithAdvice: [TrialResult] = []
     /// Sentences about the advice that has made a trial worse.

@@ -170,6 +170,8 @@ struct Surveyor {
         do {
             guard writer.isAnswering else { throw LabError(writer.log.lastFailure ?? "its client does not answer") }
             guard try await writer.count().lost == 0 else { throw LabError("it does not return what it has acknowledged") }
+            var store = store
+            store.lateSync = try await writer.lateSync(of: container)
             survey.stores.append(store)
         } catch {
             try Task.checkCancellation()
@@ -211,6 +213,8 @@ struct Surveyor {
         return (direct?.scheme == .http && direct?.needs == [] ? requests : []) + [
             "nc -z 127.0.0.1 \(port)", "bash -c ': </dev/tcp/127.0.0.1/\(port)'",
             "python3 -c 'import socket; socket.create_connection((\"127.0.0.1\", \(port)))'",
+            // Some builds of BusyBox lack -z.
+            "nc -w 1 127.0.0.1 \(port) </dev/null",
         ]
     }
 }

@@ -37,26 +37,28 @@ final class SwarmPool: Sendable {
     /// Adds trials to the count, or with a negative number takes back some that are not needed.
     func expect(_ count: Int) { progress.withLock { $0.expected += count } }
 
-    /// Does a trial. If that fails, it tries once more, and then returns a result with the error.
+    /// Does a trial, and repeats it as ``TrialAttempts`` decides. The result may have an error.
     ///
     /// - Throws: only `CancellationError`.
     func run(_ trial: Trial, with changes: StackOverride = .init()) async throws -> TrialResult {
-        var mayRepeat = true
+        var attempts = TrialAttempts(of: trial)
         for await swarm in idle {
             let (start, name) = (SuspendingClock.now, trial.id + (changes == StackOverride() ? "" : " with changes"))
             let swarms = progress.withLock { $0.swarms }
             var isRetired = false
             defer { if !isRetired { release.yield(swarm) } }
             report { $0.atWork.append(name) }
-            var (result, isFinal) = try await attempt(trial, with: changes, on: swarm)
-            if result.isBusy { isRetired = await retire(swarm, among: swarms) }
-            // A trial that has had too many neighbours does not use up its repetition.
-            let hasMoreRoom = result.isBusy && progress.withLock { $0.swarms < swarms }
-            if result.error != nil, !hasMoreRoom {
-                isFinal = isFinal || !exchange(&mayRepeat, with: false)
-                if result.isBusy, !isFinal { isFinal = try await !HostLoad.waitForRoom(within: .seconds(30)) }
-            }
-            let isDone = result.error == nil || isFinal && !hasMoreRoom
+            let (latest, hasTimedOut) = try await attempt(trial, with: changes, on: swarm)
+            if latest.isBusy { isRetired = await retire(swarm, among: swarms) }
+            let isDone =
+                switch attempts.add(
+                    latest, hasTimedOut: hasTimedOut, hasFewerNeighbours: progress.withLock { $0.swarms < swarms })
+                {
+                case .stop: true
+                case .repeatNow: false
+                case .repeatWhenQuiet: try await !HostLoad.waitForRoom(within: .seconds(60))
+                }
+            var result = attempts.result
             report { progress in
                 if isDone { (progress.done, progress.time) = (progress.done + 1, progress.time + (.now - start)) }
                 if isDone, result.isBusy, changes != StackOverride() { progress.busyExperiments += 1 }
@@ -64,14 +66,14 @@ final class SwarmPool: Sendable {
             }
             result.accept(options.accepted)
             if isDone { return result }
-            events(.note("\(trial.id) is repeated: \(result.error ?? "")"))
+            events(.note("\(trial.id) is repeated: \(latest.error ?? "the computer was busy")"))
         }
         throw CancellationError()
     }
 
-    /// - Returns: also true if new machines would not change the result.
+    /// - Returns: also true if the swarm was still at work in the end.
     private func attempt(_ trial: Trial, with changes: StackOverride, on swarm: TestSwarm) async throws -> (TrialResult, Bool) {
-        var isFinal = false
+        var hasTimedOut = false
         var (result, load) = try await HostLoad.during {
             do {
                 let deployment = try await swarm.deploy(for: trial, with: changes)
@@ -83,13 +85,13 @@ final class SwarmPool: Sendable {
             } catch {
                 try Task.checkCancellation()
                 await swarm.discard()
-                isFinal = error is TrialRunner.StillBusy
+                hasTimedOut = error is TrialRunner.StillBusy
                 return TrialResult(trial: trial, error: "\(error)")
             }
         }
         // A trial that was done has the load of its own part.
         if result.error != nil, result.load == 0 { result.record(load: load) }
-        return (result, isFinal)
+        return (result, hasTimedOut)
     }
 
     /// Removes a swarm from a busy computer, unless it is the last one, or another one has gone since its trial began.

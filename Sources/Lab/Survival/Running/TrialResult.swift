@@ -35,6 +35,8 @@ struct TrialResult: Sendable {
     var error: String?
 
     var isBusy: Bool { load > HostLoad.limit }
+    /// False if damage may be missing. A busy computer still shows lost data, but nothing else.
+    var isConclusive: Bool { error == nil && !isBusy }
     var hasFailed: Bool { damages.contains(where: \.isFatal) }
 
     /// Withdraws all that depends on time if the computer was busy.
@@ -57,19 +59,20 @@ struct TrialResult: Sendable {
         damages.removeAll(where: accepted.contains)
     }
 
+    /// Adds the writes and the further damage of another run of the trial.
+    mutating func addFindings(of other: TrialResult) {
+        writes.merge(other.writes) { WriteCount(acknowledged: $0.acknowledged + $1.acknowledged, lost: $0.lost + $1.lost) }
+        damages += other.damages.filter { new in !damages.contains { ($0.kind, $0.service) == (new.kind, new.service) } }
+    }
+
     /// Returns the worst of several runs of a trial, with the writes of all.
     static func worst(of runs: [TrialResult]) -> TrialResult {
         func rank(_ run: TrialResult) -> (Int, Int, Int, Duration) {
             (run.hasFailed ? 1 : 0, run.error == nil ? 0 : 1, run.damages.weight, run.tally.outage)
         }
-        guard runs.count > 1, var worst = runs.max(by: { rank($0) < rank($1) }) else { return runs[0] }
-        worst.writes = runs.reduce(into: [:]) { all, run in
-            all.merge(run.writes) { WriteCount(acknowledged: $0.acknowledged + $1.acknowledged, lost: $0.lost + $1.lost) }
-        }
-        for damage in runs.flatMap(\.damages)
-        where !worst.damages.contains(where: { ($0.kind, $0.service) == (damage.kind, damage.service) }) {
-            worst.damages.append(damage)
-        }
+        guard runs.count > 1, let index = runs.indices.max(by: { rank(runs[$0]) < rank(runs[$1]) }) else { return runs[0] }
+        var worst = runs[index]
+        for other in runs.indices where other != index { worst.addFindings(of: runs[other]) }
         if worst.accepted.isEmpty { worst.accepted = runs.first { !$0.accepted.isEmpty }?.accepted ?? [] }
         let done = runs.count { $0.error == nil }
         worst.remarks.append(

@@ -51,7 +51,8 @@ actor TrialRunner {
         let sample = try await lab.sample()
         self.sample = sample
         managers = lab.topology.managers.map(\.name)
-        counts = Dictionary(uniqueKeysWithValues: survey.services.map { ($0.fullName, sample.running($0.fullName).count) })
+        counts = Dictionary(
+            uniqueKeysWithValues: survey.services.map { ($0.fullName, deployment.status.lastingTasks(of: $0.fullName)) })
         let all = survey.probes(in: sample)
         let probes = trial.changesRelease ? try await survey.answering(all, in: sample, at: nodes.map(\.address)) : all
         probeIndices = all.indices.filter { probes.contains(all[$0]) }
@@ -135,12 +136,14 @@ actor TrialRunner {
 
     /// The reasons why this trial cannot show that writes outlive a power failure.
     private var powerDoubts: [String] {
-        guard trial.cutsPower, lab.topology.isLight else { return [] }
+        guard trial.cutsPower else { return [] }
         let hit = survey.stores.filter { store in
             sample.containers(of: store.fullName).contains { trial.node ?? $0.node == $0.node }
         }
-        guard !hit.isEmpty || workload.user.writes else { return [] }
-        return ["light machines keep unsynced data in a power failure, so only virtual ones can judge the writes"]
+        // A power failure just after a sync loses nothing.
+        let lucky = hit.compactMap { store in store.lateSync.map { "\(store.service) can lose writes, because it has \($0)" } }
+        guard lab.topology.isLight, !hit.isEmpty || workload.user.writes else { return lucky }
+        return ["light machines keep unsynced data in a power failure, so only virtual ones can judge the writes"] + lucky
     }
 
     /// Waits until all services answer. A rollback also needs an update before it, and the way back the step to the new release.
@@ -167,16 +170,18 @@ actor TrialRunner {
     }
 
     private func waitForAnswers() async throws {
-        let deadline = traffic.now + survey.patience.seconds
+        let deadline = traffic.now + (survey.patience + (survey.services.map(\.restartDelay).max() ?? .zero)).seconds
         while true {
             let hasAnswered = try await refresh()
-            let silent = try await readiness.silentServices(in: sample, at: traffic.now)
+            // A task may run for a moment, and then end because another service is not there yet.
+            let restarting = survey.services.filter { sample.running($0.fullName).count < counts[$0.fullName, default: 0] }
+            let silent = try await readiness.silentServices(in: sample, at: traffic.now).union(restarting.map(\.name))
             let probe = traffic.probes.indices.first { traffic.now - (traffic.steadySince($0) ?? .infinity) < 1 }
             guard let subject = hasAnswered ? silent.min() ?? probe.map({ traffic.probes[$0].url }) : "the manager" else {
                 return
             }
             guard traffic.now < deadline else { throw LabError("\(subject) does not answer steadily before the trial") }
-            try await Task.sleep(for: survey.isEmulated ? .seconds(2) : .milliseconds(400))
+            try await Task.sleep(for: survey.pollInterval)
         }
     }
 
@@ -250,7 +255,7 @@ actor TrialRunner {
         }
         var lastUpdate = traffic.now
         while traffic.now < min(lastUpdate + stablePeriod, deadline) {
-            try await Task.sleep(for: survey.isEmulated ? .seconds(2) : .milliseconds(700))
+            try await Task.sleep(for: survey.pollInterval)
             let isUpdating =
                 try await !refresh()
                 || sample.services.contains { ["updating", "rollback_started"].contains($0.updateStatus?.state) }
@@ -260,7 +265,7 @@ actor TrialRunner {
         let status = try await wait.run()
         _ = try await refresh()
         damages += ServiceOutline.all(in: release).compactMap { Damage(ofReleased: $0, status: status, sample: sample) }
-        for name in counts.keys { counts[name] = status.services.first { $0.name == name && !$0.hasFinished }?.wanted ?? 0 }
+        for name in counts.keys { counts[name] = status.lastingTasks(of: name) }
         readiness.runsFormerRelease = isFormer
         let waited = traffic.now
         var state = try await waitForRecovery(.init(tasks: counts))
@@ -395,7 +400,7 @@ actor TrialRunner {
         var recovery = Recovery(goal, at: traffic.now)
         let deadline = traffic.now + timeout.seconds
         while true {
-            try await Task.sleep(for: survey.isEmulated ? .seconds(2) : .milliseconds(700))
+            try await Task.sleep(for: survey.pollInterval)
             guard try await refresh() else {
                 guard traffic.now < deadline else { throw LabError("no manager has answered for \(timeout.brief)") }
                 continue
@@ -431,4 +436,9 @@ actor TrialRunner {
         let missing = Dictionary(uniqueKeysWithValues: failingServices.union(affected).map { ($0, "") })
         return StackState(missing: missing, requestsFail: !failingServices.isEmpty, since: traffic.now - 3 * stablePeriod)
     }
+}
+
+extension StackStatus {
+    /// Returns the number of tasks that a service has to keep running.
+    fileprivate func lastingTasks(of name: String) -> Int { services.first { $0.name == name && !$0.hasFinished }?.wanted ?? 0 }
 }

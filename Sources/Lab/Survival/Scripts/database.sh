@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # database CLIENT KIND CONTAINER PORT read: prints the stored numbers, and then "end".
+# database CLIENT KIND CONTAINER PORT settings: prints the names and values of the settings that decide when a write is synced.
 # database CLIENT KIND CONTAINER PORT write FIRST LAST MILLISECONDS: stores numbers over one connection, and prints each as soon as the
 # server has acknowledged it. CLIENT is the text of database-client.sh.
 client=$1 kind=$2 container=$3 port=$4 action=$5 first=$6 last=$7 pause=$8
@@ -8,6 +9,10 @@ collection="var writes = db.getSiblingDB('swarmlab').writes;"
 
 statements() {
     case $kind-$action in
+        redis-settings) printf 'CONFIG GET %s\n' appendonly appendfsync ;;
+        postgres-settings) echo "select 'fsync'; show fsync; select 'synchronous_commit'; show synchronous_commit;" ;;
+        mysql-settings) echo "select 'innodb_flush_log_at_trx_commit'; select @@innodb_flush_log_at_trx_commit;" ;;
+        mongo-settings) echo "print('replication'); print(db.isMaster().setName ? 'on' : 'off')" ;;
         redis-read) printf '%s\n' 'ZRANGE swarmlab:writes 0 -1' 'ECHO end' ;;
         mongo-read) echo "$collection writes.find().forEach(function (row) { print('' + row._id) }); print('end')" ;;
         mongo-write) echo "$collection for (var n = $first; n <= $last; n++) { writes.insertOne({_id: n}); print('' + n); sleep($pause) }" ;;

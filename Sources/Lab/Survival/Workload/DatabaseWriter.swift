@@ -62,6 +62,11 @@ final class DatabaseWriter: Sendable {
         }
     }
 
+    /// Asks for ``Survey/Store/lateSync``. A server that hides its settings has none.
+    func lateSync(of target: TaskContainer) async throws -> String? {
+        Database.lateSync(in: try await run(["settings"], in: target, timeout: timeout * 15) { _, _ in }.text.nonEmptyLines)
+    }
+
     private func connect(to target: TaskContainer) async {
         await withTaskGroup { group in
             group.addTask { await self.write(to: target) }

@@ -113,7 +113,7 @@ package struct SurvivalRun: Sendable {
             guard options.seeksAdvice else { return [] }
             return await Self.completed(symptoms.filter { !$0.isTwin }) { symptom in
                 let twin = symptoms.first { $0.isTwin && $0.before.trial == symptom.trial }
-                return (symptom, try await Self.proofs(of: symptom, twin: twin, on: pool))
+                return try await Self.search(for: symptom, twin: twin, on: pool)
             }
         }
         @Sendable func repeatedly(_ trial: Trial) async -> TrialResult? {
@@ -135,17 +135,21 @@ package struct SurvivalRun: Sendable {
         return (all, await early + late)
     }
 
-    private static func proofs(of symptom: Symptom, twin: Symptom?, on pool: SwarmPool) async throws -> [Proof] {
+    /// - Returns: nil if a busy computer may have hidden the cure.
+    private static func search(for symptom: Symptom, twin: Symptom?, on pool: SwarmPool) async throws -> Search? {
+        var wasBusy = false
         var unused = symptom.expectedAttempts + (twin?.expectedAttempts ?? 0)
         pool.expect(unused)
         defer { pool.expect(-unused) }
         func run(_ trial: Trial, with changes: StackOverride) async throws -> TrialResult {
             unused -= 1
-            return try await pool.run(trial, with: changes)
+            let result = try await pool.run(trial, with: changes)
+            wasBusy = wasBusy || result.isBusy
+            return result
         }
-        guard let proof = try await Proof.find(for: symptom, run: run) else { return [] }
-        guard let twin, let second = try? await proof.transferred(to: twin, run: run) else { return [proof] }
-        return [proof, second]
+        guard let proof = try await Proof.find(for: symptom, run: run) else { return wasBusy ? nil : (symptom, []) }
+        guard let twin, let second = try? await proof.transferred(to: twin, run: run) else { return (symptom, [proof]) }
+        return (symptom, [proof, second])
     }
 
     /// Works on the elements at once, and returns the results that were complete before a cancellation, in order.

@@ -30,21 +30,20 @@ import Testing
         #expect(keys == ["deploy.update_config.order", "healthcheck.test"])
     }
 
-    @Test(arguments: [true, false]) func `a rollback gets the cure of its update only if that helps it, too`(helps: Bool)
-        async throws
-    {
+    @Test(arguments: [(0, 60), (60, 60), (0, 0)])
+    func `a rollback gets the cure of its update only if that helps it, too`(withCure: Int, without: Int) async throws {
         let project = try Project(web: "init: true")
         let found = Symptom.ofRollouts(
             of: project.services[0], in: [TrialResult(.update, failed: 60)], twins: try project.plan().twins,
             survey: project.survey)
         let update = Proof(symptom: found[0], remedies: found[0].candidates.suffix(1), after: TrialResult(.update))
         var tried: [Trial.Kind] = []
-        let proof = try await update.transferred(to: found[1]) { trial, _ in
+        let proof = try await update.transferred(to: found[1]) { trial, changes in
             tried.append(trial.kind)
-            return TrialResult(.rollback, failed: helps ? 0 : 60)
+            return TrialResult(.rollback, failed: changes == StackOverride() ? without : withCure)
         }
-        #expect(proof?.remedies.map(\.key) == (helps ? ["deploy.rollback_config.order"] : nil))
-        #expect(tried == (helps ? [.rollback] : [.rollback, .rollback]))
+        #expect(proof?.remedies.map(\.key) == (withCure < without ? ["deploy.rollback_config.order"] : nil))
+        #expect(tried == [.rollback, .rollback])
     }
 
     @Test func `a busy computer does not prove a change by hiding that the service is down`() async throws {

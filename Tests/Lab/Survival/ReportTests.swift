@@ -10,7 +10,10 @@ import Testing
     @Test func `a repetition without a result does not hide the others`() throws {
         let result = TrialResult.worst(of: [TrialResult(.kill), TrialResult(.kill).onBusyComputer, TrialResult(.kill)])
         let report = try Project(web: "init: true").report([result])
-        #expect(report.exitStatus == 2 && report.text.contains("2 runs, of which 0 failed, and 1 more had no result"))
+        #expect(report.exitStatus == 2)
+        for text in [report.text, try report.json()] {
+            #expect(text.contains("2 runs, of which 0 failed, and 1 more had no result"))
+        }
     }
 
     @Test func `the report names the safe settings of a database that loses writes in its new volume`() throws {

@@ -6,42 +6,48 @@ struct Proof: Sendable {
     let remedies: [Remedy]
     let after: TrialResult
 
+    /// Does a trial with changed settings.
+    typealias Run = (Trial, StackOverride) async throws -> TrialResult
+
     /// Tries all candidates together, then leaves out one after the other.
     ///
-    /// - Parameter run: does a trial with changed settings.
     /// - Returns: nil if the candidates do not help.
-    static func find(for symptom: Symptom, run: (Trial, StackOverride) async throws -> TrialResult) async throws -> Proof? {
-        func attempt(_ remedies: [Remedy]) async throws -> Proof {
-            Proof(
-                symptom: symptom, remedies: remedies, after: try await run(symptom.trial, StackOverride(remedies.map(\.override)))
-            )
-        }
-        let all = try await attempt(symptom.candidates)
-        var best = symptom.isBetter(all.after, than: symptom.before) ? all : nil
+    static func find(for symptom: Symptom, run: Run) async throws -> Proof? {
+        let all = try await attempt(symptom.candidates, for: symptom, run: run)
+        var best = all.helps ? all : nil
         // A remedy can also spoil the others, as start-first does where no node has room.
-        let mayBeSpoilt = all.after.error != nil && !all.after.isBusy || symptom.isBetter(symptom.before, than: all.after)
+        let mayBeSpoilt = all.after.error != nil || symptom.isBetter(symptom.before, than: all.after)
         guard best != nil || mayBeSpoilt else { return nil }
         for remedy in symptom.candidates {
             let rest = (best ?? all).remedies.filter { $0 != remedy }
             guard !rest.isEmpty else { continue }
-            let smaller = try await attempt(rest)
-            guard symptom.isBetter(smaller.after, than: symptom.before) else { continue }
-            if best.map({ symptom.isBetter($0.after, than: smaller.after) }) != true { best = smaller }
+            let smaller = try await attempt(rest, for: symptom, run: run)
+            if smaller.helps, best.map({ symptom.isBetter($0.after, than: smaller.after) }) != true { best = smaller }
         }
-        guard let best, symptom.damages(in: best.after).weight == symptom.damages(in: symptom.before).weight else { return best }
-        // Fewer failed requests may be the effect of a quieter computer, so the trial runs once more without the change.
-        let control = try await run(symptom.trial, StackOverride())
-        return control.error == nil && symptom.isBetter(best.after, than: control) ? best : nil
+        return try await best?.confirmed(by: run)
     }
 
     /// Tries the cure of an update on the rollback that it stands for, which saves a second search.
-    func transferred(to twin: Symptom, run: (Trial, StackOverride) async throws -> TrialResult) async throws -> Proof? {
+    func transferred(to twin: Symptom, run: Run) async throws -> Proof? {
         let keys = remedies.flatMap { [$0.key, $0.key.replacing("update_config", with: "rollback_config")] }
         let same = twin.candidates.filter { keys.contains($0.key) }
         guard !same.isEmpty else { return nil }
-        let after = try await run(twin.trial, StackOverride(same.map(\.override)))
-        guard twin.isBetter(after, than: twin.before) else { return try await Self.find(for: twin, run: run) }
-        return Proof(symptom: twin, remedies: same, after: after)
+        let proof = try await Self.attempt(same, for: twin, run: run)
+        if proof.helps { return try await proof.confirmed(by: run) }
+        return same == twin.candidates ? nil : try await Self.find(for: twin, run: run)
+    }
+
+    private var helps: Bool { symptom.isBetter(after, than: symptom.before) }
+
+    private static func attempt(_ remedies: [Remedy], for symptom: Symptom, run: Run) async throws -> Proof {
+        Proof(symptom: symptom, remedies: remedies, after: try await run(symptom.trial, StackOverride(remedies.map(\.override))))
+    }
+
+    /// Runs the trial once more without the change if only the requests are better, which may be the effect of a quieter computer.
+    private func confirmed(by run: Run) async throws -> Proof? {
+        guard symptom.damages(in: after).weight == symptom.damages(in: symptom.before).weight else { return self }
+        let control = try await run(symptom.trial, StackOverride())
+        return control.error == nil && symptom.isBetter(after, than: control) ? self : nil
     }
 }
 

@@ -15,7 +15,7 @@ struct Symptom: Sendable {
     var isTwin: Bool { trial != before.trial }
 
     /// The number of trials that the search for a proof is likely to need.
-    var expectedAttempts: Int { isTwin ? 1 : (candidates.count == 1 ? 1 : candidates.count + 1) + (countsRequests ? 1 : 0) }
+    var expectedAttempts: Int { (isTwin || candidates.count == 1 ? 1 : candidates.count + 1) + (countsRequests ? 1 : 0) }
 
     func damages(in result: TrialResult) -> [Damage] {
         result.damages.filter { $0.service == service && kinds.contains($0.kind) }

@@ -86,7 +86,7 @@ extension SurvivalReport {
             }
         }
         var object: [String: Any] = ["id": result.trial.id, "title": result.trial.title, "verdict": verdict(of: result).rawValue]
-        object["error"] = result.error
+        (object["error"], object["remarks"]) = (result.error, result.remarks)
         guard result.error == nil else { return object }
         return object.merging([
             "requests": result.tally.sent, "failedRequests": result.tally.failed,

@@ -170,13 +170,18 @@ struct Surveyor {
         do {
             guard writer.isAnswering else { throw LabError(writer.log.lastFailure ?? "its client does not answer") }
             guard try await writer.count().lost == 0 else { throw LabError("it does not return what it has acknowledged") }
-            var store = store
-            store.lateSync = try await writer.lateSync(of: container)
-            survey.stores.append(store)
         } catch {
             try Task.checkCancellation()
-            survey.unwritable[store.service] = "\(error)"
+            return survey.unwritable[store.service] = "\(error)"
         }
+        var store = store
+        do {
+            store.lateSync = try await writer.lateSync(of: container)
+        } catch {
+            try Task.checkCancellation()
+            survey.notes.append("\(store.service) does not say when it syncs (\(error)), so try power failures with --repeat")
+        }
+        survey.stores.append(store)
     }
 
     /// - Parameter databaseFolder: holds data, also if the server has not saved any yet.

@@ -62,7 +62,10 @@ case $kind in
         [ "$answer" = PONG ] || { echo "$answer" >&2 && exit 1; }
         # The client goes on after an error.
         ask | while IFS= read -r line; do
-            case $line in *[![:lower:]0-9]*) echo "$line" >&2 && exit 1 ;; esac
+            case $line in
+                end | appendonly | yes | no | appendfsync | always | everysec) ;;
+                *[!0-9]*) echo "$line" >&2 && exit 1 ;;
+            esac
             echo "$line"
         done
         ;;

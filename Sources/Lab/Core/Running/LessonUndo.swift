@@ -81,7 +81,7 @@ package struct LessonUndo {
             // A paused update starts its broken task again and again.
             let paused = sample.services.filter { $0.updateStatus?.state == "paused" }
             let others = sample.tasks.filter { task in !paused.contains { $0.id == task.serviceID } }
-            guard hasFormerTask || SwarmSample(nodes: [], services: [], tasks: others).isBusy else { return }
+            guard hasFormerTask || others.contains(where: \.isUnderway) else { return }
             try await Task.sleep(for: .milliseconds(500))
         }
     }

@@ -25,11 +25,13 @@ package struct SwarmSample: Sendable {
         return nil
     }
 
-    /// True while a task is on its way to a node, or starts there. Those that wait for a suitable node do not count.
-    var isBusy: Bool {
+    var isBusy: Bool { tasks.contains(where: \.isUnderway) }
+}
+
+extension SwarmTask {
+    /// True while the task is on its way to a node, or starts there. One that waits for a suitable node does not count.
+    var isUnderway: Bool {
         let early = ["new", "pending", "assigned", "accepted", "preparing", "ready", "starting"]
-        return tasks.contains {
-            ["ready", "running", "complete"].contains($0.desiredState) && early.contains($0.status.state) && !$0.isBlocked
-        }
+        return ["ready", "running", "complete"].contains(desiredState) && early.contains(status.state) && !isBlocked
     }
 }

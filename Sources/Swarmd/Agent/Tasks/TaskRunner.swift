@@ -268,7 +268,7 @@ extension TaskRunner {
             update(from: found)
             return await redirectNames(of: found)
         }
-        // A busy engine can drop an event, and it reports each change of health only once.
+        // The engine reports each change of health only once, so a missed event would leave the task here.
         if health == nil { await waitForChange(atMost: context.retryDelay * 5) }
         guard exit == nil, !isGone, !isDetached else { return }
         if health == .unhealthy { return try await stopUnhealthy() }

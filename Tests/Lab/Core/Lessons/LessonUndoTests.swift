@@ -74,11 +74,12 @@ import Testing
         #expect(lesson.lab.fleet.calls.count { $0 == "create a" } == 1)
     }
 
-    @Test func `a preparation needs the fault that it heals in a run, but not in an undo`() async throws {
+    @Test(arguments: [true, false])
+    func `a step needs the fault that it heals in a run, but not in an undo`(isProof: Bool) async throws {
         let fixture = LabFixture()
         defer { fixture.end() }
         let lab = try fixture.workspace(
-            "name: t\nstrict: true\nmachines: {a: none}\nsteps: [{fault: {heal: a}}, {text: Look}]")
+            "name: t\nstrict: true\nmachines: {a: none}\nsteps: [{fault: {heal: a}, proof: \(isProof)}, {text: Look}]")
         _ = try await LabUp(lab).run()
         #expect(try await LabRunner(lab).run().results[0].hasFailed)
         #expect(try await LessonUndo(lab: lab).back(toStep: 2).0.step == 1)

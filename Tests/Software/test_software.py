@@ -78,9 +78,10 @@ def test_a_wrong_password_is_no_pass() -> None:
 
 def test_redis_without_a_volume_loses_its_writes_and_gets_no_second_primary() -> None:
     choose("replica")
-    report = survive(*ALONE, "--only=kill:primary")
+    report = survive(*ALONE, "--only=kill")
     assert report["databases"] == ["primary"]
-    assert damages(report) == {"kill:primary": ["lostData primary", "lostWrites primary"]}
+    assert damages(report) == {"kill:primary": ["lostData primary", "lostWrites primary"], "kill:replica": []}
+    assert [trial["verdict"] for trial in report["trials"]] == ["failed", "survived"]
     assert changes(report) == ["primary volumes: [primary-data:/data]"]
     assert "# BY HAND: first copy" in Path("survive.override.yaml").read_text()
 

@@ -145,6 +145,38 @@ import Testing
         #expect(report.adviceSummary?.contains("may do harm in update:web") == true)
     }
 
+    @Test func `the report names what advice costs`() throws {
+        let project = try Project(web: "init: true")
+        func summary(_ before: TrialResult, _ after: TrialResult, maxOutage: Duration? = nil) throws -> String {
+            var report = try project.report([before, after], maxOutage: maxOutage)
+            (report.proofs, report.results, report.resultsWithAdvice) = (try failedReport(project).proofs, [before], [after])
+            return try #require(report.adviceSummary).split(separator: ". ").dropFirst().joined(separator: ". ")
+        }
+        #expect(
+            try summary(TrialResult(.update, damage: .sharedVolume), TrialResult(.rollback, failed: 30))
+                == "They have a cost: the outage of rollback:web grows from 0 s to 6.0 s")
+        let (short, longer) = (TrialResult(.kill, failed: 20), TrialResult(.kill, failed: 30))
+        #expect(try summary(short, longer) == "None is worse than before")
+        #expect(try summary(short, longer, maxOutage: .seconds(5)).hasSuffix("6.0 s, past --max-outage. These fail: kill:web"))
+        #expect(try summary(short, TrialResult(.kill, damage: .down)) == "These fail: kill:web")
+        var pinned = TrialResult(.drain, "manager-2", damage: .waiting)
+        pinned.back = .withNode
+        #expect(
+            try summary(TrialResult(.drain, "manager-2", damage: .lostData), pinned)
+                == "They have a cost: drain:manager-2 now waits for the node")
+    }
+
+    @Test(arguments: [true, false]) func `a read-only database is a replica only beside a primary`(hasPrimary: Bool) throws {
+        let project = try Project(web: "init: true")
+        var survey = project.survey
+        survey.data["web"] = [.init(path: "/data", isAnonymous: true, isWritten: true)]
+        survey.stores = [.init(service: "db", fullName: "shop_db", kind: hasPrimary ? .redis : .postgres, port: 6379)]
+        survey.add(readOnly: .init(service: "web", fullName: "shop_web", kind: .redis, port: 6379))
+        let result = TrialResult(.kill)
+        #expect(try project.report([result], survey: survey).verdict(of: result) == (hasPrimary ? .survived : .unknown))
+        #expect(survey.data["web"]?.isEmpty == hasPrimary)
+    }
+
     @Test func `the report says what was not tried, and why red bars are no failure`() throws {
         let project = try Project(web: "init: true")
         let report = try project.report([TrialResult(.update, failed: 90)])

@@ -64,6 +64,16 @@ struct Survey: Sendable {
 
     func store(_ service: String) -> Store? { stores.first { $0.service == service } }
 
+    /// Adds a read-only database, after all that take writes. Without a primary among those, nothing checks its data.
+    mutating func add(readOnly store: Store) {
+        guard stores.contains(where: { $0.kind == store.kind }) else {
+            return unwritable[store.service] = "it is read-only, and no other service is its primary"
+        }
+        notes.append("\(store.service) is a read-only replica, so it gets no writes")
+        // A replica of Redis fetches all data when it starts.
+        if store.kind == .redis { data[store.service]?.removeAll(where: \.isAnonymous) }
+    }
+
     /// Returns true if the service itself has answered requests, and all of them with HTTP. A page that only needs it does not count.
     func speaksOnlyHTTP(_ service: ServiceOutline) -> Bool {
         let isRouted = TraefikRoute(labels: service.labels) != nil

@@ -106,10 +106,36 @@ extension SurvivalReport {
         guard !resultsWithAdvice.isEmpty else { return "The changes were not tried together, so they may do harm" }
         // A trial needs both results to be compared.
         let open = Set((results + resultsWithAdvice).filter { !$0.isConclusive }.map(\.trial.id)).sorted()
-        let failed = resultsWithAdvice.filter { verdict(of: $0) == .failed }.map(\.trial.id)
-        return "With all changes together: \(tally(of: resultsWithAdvice)). "
-            + (open.isEmpty ? "None is worse than before" : "They may do harm in \(open.joined(separator: ", "))")
-            + (failed.isEmpty ? "" : ". These still fail: \(failed.joined(separator: ", "))")
+        let failed = resultsWithAdvice.filter { verdict(of: $0) == .failed }
+        let hasNewFailure = failed.contains { original(of: $0).map(verdict) != .failed }
+        let costs = adviceCosts
+        var sentences = ["With all changes together: \(tally(of: resultsWithAdvice))"]
+        if !open.isEmpty { sentences.append("They may do harm in \(open.joined(separator: ", "))") }
+        if !costs.isEmpty { sentences.append("They have a cost: \(costs.joined(separator: "; "))") }
+        if open.isEmpty, costs.isEmpty, !hasNewFailure { sentences.append("None is worse than before") }
+        if !failed.isEmpty {
+            sentences.append("These \(hasNewFailure ? "" : "still ")fail: \(failed.map(\.trial.id).joined(separator: ", "))")
+        }
+        return sentences.joined(separator: ". ")
+    }
+
+    /// Sentences about the trials that the advice makes slower, by too little to be dropped or in return for less damage.
+    var adviceCosts: [String] {
+        resultsWithAdvice.compactMap { after in
+            guard let before = original(of: after), before.isConclusive, after.isConclusive else { return nil }
+            if case .after = before.back, after.back == .withNode { return "\(after.trial.id) now waits for the node" }
+            guard case .after(let old) = before.outage, case .after(let new) = after.outage else { return nil }
+            let breaksLimit = exceedsLimit(after) && !exceedsLimit(before)
+            guard breaksLimit || new > old * 1.25 + survey.requestTimeout else { return nil }
+            return "the outage of \(after.trial.id) grows from \(before.outageText) to \(after.outageText)"
+                + (breaksLimit ? ", past --max-outage" : "")
+        }
+    }
+
+    /// Returns the result of the same trial without advice, or of the trial that stands for it.
+    private func original(of result: TrialResult) -> TrialResult? {
+        let trial = plan.twins.first { $0.trial == result.trial }?.same ?? result.trial
+        return results.first { $0.trial == trial }
     }
 
     /// The words after "comes back, but"; nil if the stack has survived without doubts.

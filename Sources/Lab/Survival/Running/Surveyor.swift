@@ -9,6 +9,7 @@ struct Surveyor {
     private let lab: Workspace
     private let options: SurvivalOptions
     private var survey: Survey
+    private var readOnlyStores: [Survey.Store] = []
 
     /// - Parameter status: says that all services run.
     init(of lab: Workspace, services: [ServiceOutline], status: StackStatus, options: SurvivalOptions) {
@@ -31,6 +32,7 @@ struct Surveyor {
         try await waitForServers()
         try await findProbes(through: nodes)
         for service in survey.services { try await examine(service) }
+        for store in readOnlyStores { survey.add(readOnly: store) }
         if !options.commands.isEmpty {
             lab.events(.note("Trying your commands while nothing happens"))
             try await UserWorkload(options.commands, of: nil, in: lab, timeouts: (survey.requestTimeout * 3, options.timeout))
@@ -163,7 +165,7 @@ struct Surveyor {
         let deadline = SuspendingClock.now + survey.requestTimeout * 15
         while !writer.isAnswering, .now < deadline {
             if writer.log.lastFailure?.contains(#/READONLY|read-only (transaction|option)|not master|not primary/#) == true {
-                return survey.notes.append("\(store.service) is a read-only replica, so it gets no writes")
+                return readOnlyStores.append(store)
             }
             try await Task.sleep(for: .milliseconds(200))
         }

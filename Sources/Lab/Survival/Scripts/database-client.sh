@@ -60,11 +60,11 @@ case $kind in
         done)
         answer=$(ask PING 2>&1 </dev/null)
         [ "$answer" = PONG ] || { echo "$answer" >&2 && exit 1; }
-        # The client goes on after an error.
+        # The client goes on after an error, even if nobody reads its output. It ends with its input, which this shell's end closes.
         ask | while IFS= read -r line; do
             case $line in
                 end | appendonly | yes | no | appendfsync | always | everysec) ;;
-                *[!0-9]*) echo "$line" >&2 && exit 1 ;;
+                *[!0-9]*) echo "$line" >&2 && kill $$ && exit 1 ;;
             esac
             echo "$line"
         done

@@ -46,6 +46,22 @@ import Testing
         #expect(tried == [.rollback, .rollback])
     }
 
+    @Test func `a rollback does without the part of a cure that spoils it`() async throws {
+        let project = try Project(web: "init: true")
+        let found = Symptom.ofRollouts(
+            of: project.services[0], in: [TrialResult(.update, failed: 30)], twins: try project.plan().twins,
+            survey: project.survey)
+        let update = Proof(symptom: found[0], remedies: found[0].candidates, after: TrialResult(.update))
+        let proof = try await update.transferred(to: found[1]) { _, changes in
+            var stack = project.stack
+            stack.apply(changes)
+            let service = ServiceOutline.all(in: stack)[0]
+            let isBlocked = service.rollout("rollback_config").startsFirst
+            return TrialResult(.rollback, failed: service.has("healthcheck") ? 0 : 30, damage: isBlocked ? .down : nil)
+        }
+        #expect(proof?.remedies.map(\.key) == ["healthcheck.test"])
+    }
+
     @Test func `a busy computer does not prove a change by hiding that the service is down`() async throws {
         var result = TrialResult(.release, failed: 60, damage: .down)
         result.addFindings(of: TrialResult(.release, damage: .lostData))

@@ -11,6 +11,8 @@ import Testing
         #expect(try !TrialPlan(services: services, layout: layout, only: []).trials.contains { $0.kind == .cut })
         let error = #expect(throws: (any Error).self) { try TrialPlan(services: services, layout: layout, only: ["cut"]) }
         #expect(error.map { "\($0)" }?.contains("needs a second node") == true)
+        let rest = try TrialPlan(services: services, layout: layout, only: ["cut,kill"])
+        #expect(rest.trials.map(\.id) == ["kill:web"] && rest.impossibleCuts == ["cut"])
     }
 
     @Test func `trials that cannot differ are left out`() throws {

@@ -164,6 +164,15 @@ import Testing
         #expect(
             try summary(TrialResult(.drain, "manager-2", damage: .lostData), pinned)
                 == "They have a cost: drain:manager-2 now waits for the node")
+        var other = pinned
+        other.damages = [Damage(kind: .waiting, service: "db", text: "")]
+        #expect(try summary(other, pinned) == "They have a cost: web now waits for the node in drain:manager-2")
+        var silent = pinned
+        silent.outage = .withNode
+        #expect(try summary(pinned, silent) == "They have a cost: the outage of drain:manager-2 now lasts while it is away")
+        var elsewhere = TrialResult(.kill)
+        elsewhere.outage = .after(.seconds(9))
+        #expect(try summary(elsewhere, longer) == "They have a cost: the outage of web in kill:web grows from 0 s to 6.0 s")
     }
 
     @Test(arguments: [true, false]) func `a read-only database is a replica only beside a primary`(hasPrimary: Bool) throws {

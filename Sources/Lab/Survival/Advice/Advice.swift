@@ -13,7 +13,12 @@ struct Proof: Sendable {
     ///
     /// - Returns: nil if the candidates do not help.
     static func find(for symptom: Symptom, run: Run) async throws -> Proof? {
-        let all = try await attempt(symptom.candidates, for: symptom, run: run)
+        try await smallest(of: attempt(symptom.candidates, for: symptom, run: run), run: run)
+    }
+
+    /// Leaves out each remedy that an attempt with all candidates does not need.
+    private static func smallest(of all: Proof, run: Run) async throws -> Proof? {
+        let symptom = all.symptom
         var best = all.helps ? all : nil
         // A remedy can also spoil the others, as start-first does where no node has room.
         let mayBeSpoilt = all.after.error != nil || symptom.isBetter(symptom.before, than: all.after)
@@ -34,7 +39,7 @@ struct Proof: Sendable {
         guard !same.isEmpty else { return nil }
         let proof = try await Self.attempt(same, for: twin, run: run)
         if proof.helps { return try await proof.confirmed(by: run) }
-        return same == twin.candidates ? nil : try await Self.find(for: twin, run: run)
+        return try await same == twin.candidates ? Self.smallest(of: proof, run: run) : Self.find(for: twin, run: run)
     }
 
     private var helps: Bool { symptom.isBetter(after, than: symptom.before) }

@@ -14,8 +14,8 @@ struct OverrideCheck: Sendable {
 
     /// The trials of the stack as it is.
     let baseline: [TrialResult]
-    /// Trials that were left out, each with the one that stands for it, and that the advice may make different.
-    var twins: [(trial: Trial, same: Trial)] = []
+    /// The trials that were left out, and that the advice may make different.
+    var twins: [TrialPlan.Twin] = []
     /// The outage that may come and go by chance.
     let tolerance: Duration
     /// Announces a number of trials.
@@ -50,8 +50,7 @@ struct OverrideCheck: Sendable {
 
     /// Returns what is worse in a trial with changes than without them; nil if nothing is.
     func harm(in after: TrialResult, control: TrialResult? = nil) -> String? {
-        let own = baseline.filter { $0.trial == (twins.first { $0.trial == after.trial }?.same ?? after.trial) }
-        let befores = (own + [control].compactMap(\.self)).filter { $0.error == nil }
+        let befores = [twins.result(of: after.trial, in: baseline), control].compactMap(\.self).filter { $0.error == nil }
         guard !befores.isEmpty, !(after.isBusy && after.error != nil) else { return nil }
         // The changes are not to blame if the trial cannot be done without them either.
         if let error = after.error { return control?.error == nil || control?.isBusy == true ? error : nil }
@@ -75,8 +74,7 @@ struct OverrideCheck: Sendable {
                 && ($0.trial.kind == after.trial.kind || $0.trial.cutsPower && after.trial.cutsPower)
         }
         for probe in Set(after.requests.map(\.probe)).sorted() {
-            func outage(_ result: TrialResult) -> Duration { Tally(result.requests.filter { $0.probe == probe }).outage }
-            let (old, new) = ((befores + peers).map(outage).max() ?? .zero, outage(after))
+            let (old, new) = ((befores + peers).map { $0.outage(ofProbe: probe) }.max() ?? .zero, after.outage(ofProbe: probe))
             if new > old * 1.5 + tolerance { return "an outage lasts \(new.brief) instead of \(old.brief)" }
         }
         return nil

@@ -49,17 +49,13 @@ extension Symptom {
     }
 
     /// Returns the symptoms of a service in its update, its rollback and its broken release.
-    ///
-    /// - Parameter twins: the trials that were left out, each with the one that stands for it.
     static func ofRollouts(
-        of service: ServiceOutline, in results: [TrialResult], twins: [(trial: Trial, same: Trial)], survey: Survey
+        of service: ServiceOutline, in results: [TrialResult], twins: [TrialPlan.Twin], survey: Survey
     ) -> [Symptom] {
         let remedies = Remedies(service: service, survey: survey)
         return [Trial.Kind.release, .update, .rollback].compactMap { kind in
             let trial = Trial(kind: kind, subject: service.name)
-            guard let result = results.first(where: { $0.trial == (twins.first { $0.trial == trial }?.same ?? trial) }) else {
-                return nil
-            }
+            guard let result = twins.result(of: trial, in: results) else { return nil }
             let (config, spans) = (
                 kind == .rollback ? "rollback_config" : "update_config",
                 result.timeline.spans.filter { $0.service == service.name }

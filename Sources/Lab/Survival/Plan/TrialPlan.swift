@@ -4,9 +4,16 @@ import Processes
 
 /// Chooses the trials of a stack, and leaves out those that cannot differ from another one.
 struct TrialPlan: Sendable {
+    /// A trial that is left out, with the one that stands for it.
+    struct Twin {
+        let trial: Trial
+        let same: Trial
+    }
+
     private(set) var trials: [Trial] = []
-    /// The trials that are left out, each with the one that stands for it.
-    private(set) var twins: [(trial: Trial, same: Trial)] = []
+    private(set) var twins: [Twin] = []
+    /// The words of `--only` that would cut off the only node.
+    let impossibleCuts: [String]
     /// The trials that `--only` has not chosen.
     private(set) var unchosen: [Trial] = []
 
@@ -39,12 +46,14 @@ struct TrialPlan: Sendable {
             return ([trial.kind.rawValue] + own + (own + hosted).map { "\(trial.kind.rawValue):\($0)" }).map { $0.lowercased() }
         }
         let known = Set(all.flatMap(aliases))
-        if let word = words.first(where: { !known.contains($0) }) {
+        let cuts = faults.contains(.cut) ? [] : words.filter { $0.prefix { $0 != ":" } == Trial.Kind.cut.rawValue }
+        if let word = cuts.first, cuts == words {
+            throw LabError("--only \(word) needs a second node to be cut off from: add --workers 1")
+        }
+        impossibleCuts = cuts
+        if let word = words.first(where: { !known.contains($0) && !cuts.contains($0) }) {
             if Trial.Kind.ofReleases.map(\.rawValue).contains(word) {
                 throw LabError("--only \(word) needs the Compose file of the former release: add --from FILE")
-            }
-            if word.prefix(while: { $0 != ":" }) == Trial.Kind.cut.rawValue, !faults.contains(.cut) {
-                throw LabError("--only \(word) needs a second node to be cut off from: add --workers 1")
             }
             let meant = Spelling.closest(to: word, among: known.sorted()).map { "; did you mean \"\($0)\"?" } ?? ""
             throw LabError(
@@ -69,7 +78,7 @@ struct TrialPlan: Sendable {
         unchosen = all.filter { !words.isEmpty && !aliases(of: $0).contains(where: words.contains) }
         for trial in all where !unchosen.contains(trial) {
             if let same = seen[essence(of: trial)] {
-                twins.append((trial, same))
+                twins.append(Twin(trial: trial, same: same))
             } else {
                 seen[essence(of: trial)] = trial
                 trials.append(trial)

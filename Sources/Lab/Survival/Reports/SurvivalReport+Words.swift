@@ -53,6 +53,9 @@ extension SurvivalReport {
             lines.append(
                 "Not tried, because of --only: \(kinds.joined(separator: ", "))" + (hasFault ? "" : ". No node has failed"))
         }
+        if !plan.impossibleCuts.isEmpty {
+            lines.append("Not tried, because the swarm has only one node: \(plan.impossibleCuts.joined(separator: ", "))")
+        }
         if maxOutage == nil, let longest = results.filter({ $0.error == nil }).map(\.tally.outage).max(), longest > .zero {
             lines.append(
                 "An outage that ends is no failure, unless you set --max-outage. The longest has lasted \(longest.brief)")
@@ -123,20 +126,34 @@ extension SurvivalReport {
     var adviceCosts: [String] {
         resultsWithAdvice.compactMap { after in
             guard let before = original(of: after), before.isConclusive, after.isConclusive else { return nil }
-            if case .after = before.back, after.back == .withNode { return "\(after.trial.id) now waits for the node" }
-            guard case .after(let old) = before.outage, case .after(let new) = after.outage else { return nil }
-            let breaksLimit = exceedsLimit(after) && !exceedsLimit(before)
-            guard breaksLimit || new > old * 1.25 + survey.requestTimeout else { return nil }
-            return "the outage of \(after.trial.id) grows from \(before.outageText) to \(after.outageText)"
-                + (breaksLimit ? ", past --max-outage" : "")
+            return cost(of: after, over: before)
         }
     }
 
-    /// Returns the result of the same trial without advice, or of the trial that stands for it.
-    private func original(of result: TrialResult) -> TrialResult? {
-        let trial = plan.twins.first { $0.trial == result.trial }?.same ?? result.trial
-        return results.first { $0.trial == trial }
+    private func cost(of after: TrialResult, over before: TrialResult) -> String? {
+        func grows(_ old: Duration, _ new: Duration) -> Bool { new > old * 1.25 + survey.requestTimeout }
+        let id = after.trial.id
+        if case .after = before.back, after.back == .withNode { return "\(id) now waits for the node" }
+        let wereAway = before.damages.filter { $0.kind == .waiting || $0.kind == .down }.map(\.service)
+        if let new = after.damages.first(where: { $0.kind == .waiting && !wereAway.contains($0.service) }) {
+            return "\(new.service) now waits for the node in \(id)"
+        }
+        guard case .after(let old) = before.outage else { return nil }
+        guard case .after(let new) = after.outage else { return "the outage of \(id) now lasts \(after.outageText)" }
+        let breaksLimit = exceedsLimit(after) && !exceedsLimit(before)
+        if breaksLimit || grows(old, new) {
+            return "the outage of \(id) grows from \(before.outageText) to \(after.outageText)"
+                + (breaksLimit ? ", past --max-outage" : "")
+        }
+        // The longest outage can hide that of another probe.
+        for (index, probe) in survey.probes.enumerated() {
+            let (old, new) = (before.outage(ofProbe: index), after.outage(ofProbe: index))
+            if grows(old, new) { return "the outage of \(probe.service) in \(id) grows from \(old.outageText) to \(new.outageText)" }
+        }
+        return nil
     }
+
+    private func original(of result: TrialResult) -> TrialResult? { plan.twins.result(of: result.trial, in: results) }
 
     /// The words after "comes back, but"; nil if the stack has survived without doubts.
     var qualification: String? {
@@ -225,10 +242,14 @@ extension Probe {
     }
 }
 
+extension Duration {
+    fileprivate var outageText: String { self == .zero ? "0 s" : String(format: "%.1f s", seconds) }
+}
+
 extension TrialResult {
     var outageText: String {
         switch outage {
-        case .after(let time): time == .zero ? "0 s" : String(format: "%.1f s", time.seconds)
+        case .after(let time): time.outageText
         case .withNode: "while it is away"
         case .never: "until you act"
         }

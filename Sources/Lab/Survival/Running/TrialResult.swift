@@ -39,6 +39,8 @@ struct TrialResult: Sendable {
     var isConclusive: Bool { error == nil && !isBusy }
     var hasFailed: Bool { damages.contains(where: \.isFatal) }
 
+    func outage(ofProbe index: Int) -> Duration { Tally(requests.filter { $0.probe == index }).outage }
+
     /// Withdraws all that depends on time if the computer was busy.
     mutating func record(load: Double) {
         self.load = load
@@ -79,5 +81,13 @@ struct TrialResult: Sendable {
             "the worst of \(done.counted("run")), of which \(runs.count(where: \.hasFailed)) failed"
                 + (done < runs.count ? ", and \(runs.count - done) more had no result" : ""))
         return worst
+    }
+}
+
+extension [TrialPlan.Twin] {
+    /// Returns the result of a trial, or of the one that stands for it.
+    func result(of trial: Trial, in results: [TrialResult]) -> TrialResult? {
+        let done = first { $0.trial == trial }?.same ?? trial
+        return results.first { $0.trial == done }
     }
 }

@@ -109,6 +109,16 @@ import Testing
         #expect(symptoms(project, [TrialResult(.kill, failed: 30)]).flatMap(\.candidates).map(\.change) == ["replicas: 2"])
     }
 
+    @Test(arguments: [
+        ("'/etc/pihole:/etc/pihole'", true), ("'/tmp/uploads:/uploads'", true), ("{type: tmpfs, target: /sessions}", true),
+        ("'/etc/localtime:/etc/localtime'", false), ("'/var/run/docker.sock:/var/run/docker.sock'", false),
+        ("'/etc/nginx:/etc/nginx:ro'", false),
+    ])
+    func `a writable mount may hold state wherever it is`(mount: String, mayHaveState: Bool) throws {
+        let project = try Project(web: "volumes: [\(mount)]")
+        #expect((Remedies(service: project.services[0], survey: project.survey).secondReplica == nil) == mayHaveState)
+    }
+
     @Test func `a service gets a second task only if it is shown to have no state`() throws {
         let project = try Project(web: "init: true")
         func changes(_ change: (inout Survey) -> Void) -> [String] {

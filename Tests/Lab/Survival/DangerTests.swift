@@ -22,6 +22,11 @@ import Testing
     @Test(arguments: [
         ("image: postgres:15, volumes: ['data:/var/lib/postgresql/data'], \(first)", "a:deploy.update_config.order!"),
         ("image: postgres:18, volumes: ['data:/var/lib/postgresql/18/docker']", ""),
+        ("image: postgres:18, volumes: ['data:/var/lib/postgresql'], \(first)", "a:deploy.update_config.order!"),
+        ("image: postgres, volumes: ['data:/var/lib/postgresql'], \(first)", "a:deploy.update_config.order!"),
+        ("image: redis, command: --dir /srv, volumes: ['/tmp/redis:/srv'], \(first)", "a:deploy.update_config.order!"),
+        ("image: redis, command: redis-server /r.conf, volumes: ['data:/data'], \(first)", "a:deploy.update_config.order!"),
+        ("image: bitnami/redis, volumes: ['data:/bitnami/redis/data'], \(first)", "a:deploy.update_config.order"),
         (
             "image: 'r.example.org:5000/x/mariadb', volumes: ['/srv/db:/var/lib/mysql/'], deploy: {replicas: 2}",
             "a:deploy.replicas!"
@@ -47,11 +52,34 @@ import Testing
         ("image: postgres:15-alpine, volumes: ['data:/var/lib/postgresql']", true),
         ("image: mysql, volumes: [/var/lib/mysql]", true),
         ("image: postgres:15, environment: [PGDATA=/srv/pg/15], volumes: ['data:/srv/pg']", false),
-        ("image: postgres, volumes: ['data:/var/lib/postgresql']", false), ("image: redis, command: --dir /srv", false),
+        ("image: postgres, volumes: ['data:/var/lib/postgresql']", false), ("image: redis, command: --dir /srv", true),
+        ("image: postgres", true), ("image: postgres:alpine, volumes: ['data:/var/lib/postgres/data']", true),
+        ("image: postgres, volumes: ['data:/var/lib/postgresql/data']", false),
+        ("image: postgres:18, volumes: ['data:/var/lib/postgresql/data']", true),
+        ("image: pgvector/pgvector:0.8.1-pg18, volumes: ['data:/var/lib/postgresql']", false),
+        ("image: lscr.io/linuxserver/mariadb, volumes: ['data:/config']", false),
+        ("image: mysql, command: --datadir=/srv/db/, volumes: ['data:/srv/db']", false),
+        ("image: mongo, command: --dbpath /srv, volumes: ['data:/data/db']", true),
+        ("image: redis, command: redis-server /etc/redis.conf", false),
         ("image: postgres:15, command: pg_dump -h db -U postgres", false), ("image: redis, command: --replicaof a 6379", false),
     ])
     func `the data of a database have to be in its volume`(service: String, isDanger: Bool) throws {
         #expect(try dangers("a: {\(service)}") == (isDanger ? "a:volumes" : ""))
+    }
+
+    @Test(arguments: [
+        ("node.labels.db == a", "'data:/data'", "", "b:volumes!"), ("", "'data:/data'", "", "b:volumes!"),
+        ("node.labels.db == b", "'data:/data'", "", ""), ("node.labels.db == a", "'data:/data'", "--dir /data/b", ""),
+        ("node.labels.db == a", "{type: volume, source: data, target: /data, volume: {subpath: b}}", "", ""),
+    ])
+    func `two databases must not meet on the same files`(constraint: String, mount: String, option: String, expected: String)
+        throws
+    {
+        let services = """
+            a: {image: redis, volumes: ['data:/data'], deploy: {placement: {constraints: [node.labels.db == a]}}}, \
+            b: {image: redis, command: redis-server \(option), volumes: [\(mount)], deploy: {placement: {constraints: [\(constraint)]}}}
+            """
+        #expect(try dangers(services) == expected)
     }
 
     @Test(arguments: [("", "node.role == manager", true), ("node.labels.db == yes", "node.labels.db==yes", false)])

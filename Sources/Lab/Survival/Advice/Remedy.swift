@@ -32,7 +32,8 @@ struct Remedies {
 
     /// True unless the service is shown to have no state. Two tasks at once could write to the same files, or be two databases.
     private var mayHaveState: Bool {
-        !service.writablePaths.isEmpty || survey.withVolumes.contains(service.name) || !survey.speaksOnlyHTTP(service)
+        !service.writablePaths.isEmpty || service.hasTmpfs || survey.withVolumes.contains(service.name)
+            || !survey.speaksOnlyHTTP(service)
     }
 
     private func setting(_ key: String, to value: String, because flaw: String) -> Remedy {

@@ -66,14 +66,25 @@ enum Database: String, Sendable, CaseIterable {
         return zip(lines, lines.dropFirst()).map { "\($0)=\($1)" }.first(where: late.contains)
     }
 
-    /// Returns the folder with the data of a service; nil if its settings may choose another one than the official image.
+    /// Returns the folder with the data of a service; nil if a configuration file or another vendor's image chooses it.
     func folder(of service: ServiceOutline) -> String? {
+        let option = #/(?:--(?:dir|datadir|dbpath)|data_directory|\s-D)[= ]['"]?(\/[\w.\/-]*\w)\/?(?:$|[\s'";])/#
+        if let chosen = service.commandText.firstMatch(of: option) { return String(chosen.1) }
         let isMoved = service.commandText.contains(#/--(dir|datadir|dbpath|config|defaults-file)\b|\.conf\b|data_directory|-D /#)
-        guard !isMoved, service["image"]?.contains("bitnami") != true else { return nil }
-        guard self == .postgres else { return volume }
-        // From version 18 on, the data are in a folder for each version.
-        let version = service["image"]?.firstMatch(of: #/:(?:pg)?(\d+)[^\/:]*(?:@.*)?$/#).flatMap { Int($0.1) }
-        return service["environment.PGDATA"] ?? (version ?? 18 < 18 ? volume : nil)
+        guard !isMoved, service["image"]?.contains(#/bitnami|linuxserver/#) != true else { return nil }
+        return self == .postgres ? service["environment.PGDATA"] ?? Self.postgresFolder(of: service) : volume
+    }
+
+    /// The volume of PostgreSQL from version 18 on, with a folder for each version.
+    static let postgresHome = "/var/lib/postgresql"
+
+    private static func postgresFolder(of service: ServiceOutline) -> String {
+        let tag = service["image"]?.prefix { $0 != "@" }.firstMatch(of: #/:([^\/:]*)$/#)?.1 ?? ""
+        let version = (tag.firstMatch(of: #/pg(\d+)/#) ?? tag.prefixMatch(of: #/(\d+)/#)).flatMap { Int($0.1) }
+        if let version, version < 18 { return postgres.volume }
+        // Without a version in the tag, either layout may be right.
+        let start = "\(postgresHome)/\(version.map(String.init) ?? "")"
+        return service.writablePaths.first { $0.hasPrefix(start) } ?? postgresHome
     }
 
     /// The volume of the official image. It hides that part of a mount around it.

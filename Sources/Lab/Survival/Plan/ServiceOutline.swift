@@ -16,6 +16,8 @@ struct ServiceOutline: Sendable {
     struct Mount {
         /// The name of a volume or the path of a folder; nil for a volume without a name.
         let source: String?
+        /// The part of a volume that is mounted; empty for all of it.
+        let subpath: String
         let target: String
         let isVolume: Bool
         /// False also for the folders of the node's system.
@@ -60,6 +62,7 @@ struct ServiceOutline: Sendable {
 
     var publishesOnHost: Bool { (value["ports"]?.items ?? []).contains { $0["mode"]?.string == "host" } }
     var isTraefik: Bool { self["image"]?.contains(#/(^|\/)traefik([:@]|$)/#) ?? false }
+    var hasTmpfs: Bool { (value["volumes"]?.items ?? []).contains { $0["type"]?.string == "tmpfs" } }
     var hasMounts: Bool { !(value["volumes"]?.items ?? []).isEmpty }
 
     /// The last part of the image's name, without the tag.
@@ -93,11 +96,17 @@ struct ServiceOutline: Sendable {
         (value["volumes"]?.items ?? []).compactMap { mount in
             guard let target = mount["target"]?.string else { return nil }
             let (kind, source) = (mount["type"]?.string, mount["source"]?.string ?? "")
-            let isSystem = source.wholeMatch(of: #/\/|\/(dev|etc|proc|run|sys|tmp|var\/(run|log|lib\/docker))(\/.*)?/#) != nil
             return Mount(
-                source: source.isEmpty ? nil : source, target: target.replacing(#/(.)\/+$/#) { $0.1 }, isVolume: kind == "volume",
-                isWritable: mount["read_only"]?.isFalse ?? true && (kind == "volume" || kind == "bind" && !isSystem))
+                source: source.isEmpty ? nil : source, subpath: mount["volume", "subpath"]?.string ?? "",
+                target: target.replacing(#/(.)\/+$/#) { $0.1 }, isVolume: kind == "volume",
+                isWritable: mount["read_only"]?.isFalse ?? true && (kind == "volume" || kind == "bind" && !Self.isSystem(source)))
         }
+    }
+
+    /// Returns true if a path belongs to the node's system. Applications also keep data below `/etc` and `/tmp`.
+    private static func isSystem(_ path: String) -> Bool {
+        path.contains(#/^\/(etc|tmp)?\/?$|^\/tmp\/\.|^\/(dev|proc|run|sys|var\/(run|log|lib\/docker))(\/|$)/#)
+            || path.contains(#/^\/etc\/(localtime|timezone|hostname|hosts|passwd|group|resolv\.conf|machine-id|os-release)$/#)
     }
 
     var configsThatStartFirst: [String] { ["update_config", "rollback_config"].filter { rollout($0).startsFirst } }
@@ -119,7 +128,7 @@ struct ServiceOutline: Sendable {
 }
 
 /// A placement constraint, such as `node.role == manager`.
-struct Constraint: Sendable {
+struct Constraint: Sendable, Hashable {
     let key: String
     let isEqual: Bool
     let value: String

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # find-data CONTAINER PATH...: prints "named PATH" or "anonymous PATH" for each mount with data. The arguments are the writable mounts of
-# the Compose file. A folder whose files are older than the container is a configuration.
+# the Compose file. A folder whose files are older than the container is a configuration, and so is an empty one below /etc.
 # For a volume of the image that has no data yet, it prints "idle PATH". For a named mount to which the task has written, it adds "written PATH".
 set -eu
 container=$1
@@ -15,7 +15,8 @@ docker inspect --format '{{range .Mounts}}{{if .RW}}{{printf "%s\t%s\t%s\t%s\n" 
         volume-named-yes) ;;
         volume-anonymous-yes | bind-named-yes)
             sudo test -d "$source" || continue
-            [ -n "$(sudo find "$source" -maxdepth 0 -empty)$(sudo find "$source" -type f -newermt "$created" -print -quit)" ] || continue
+            empty=$(sudo find "$source" -maxdepth 0 -empty ! -path '/etc/*')
+            [ -n "$empty$(sudo find "$source" -type f -newermt "$created" -print -quit)" ] || continue
             ;;
         volume-anonymous-no) [ -n "$(sudo find "$source" -type f -newermt "$created" -print -quit)" ] || kind=idle ;;
         *) continue ;;

@@ -33,6 +33,18 @@ def test_the_commands_of_the_user_find_what_a_container_loses() -> None:
     assert (trial["verdict"], trial["writes"][""]["lost"]) == ("survived", 0)
 
 
+def test_a_directory_of_the_nodes_is_empty_before_each_trial_and_stays_on_its_node() -> None:
+    compose("compose.yaml", web=SERVER | {"user": "1000", "volumes": ["/mnt/my shop/data:/data", "/usr/share:/share"]})
+    # The first command fails if an earlier run of it has left its directory.
+    before = f"--before={FILES} mkdir /data/once && {FILES} test -d /share/misc"
+    assert [trial["verdict"] for trial in survive(*ALONE, "--only=update,kill", "--no-advice", before)["trials"]] == ["survived"] * 2
+
+    (trial,) = survive(*ALONE, "--workers=1", "--only=update", "--no-advice")["trials"]
+    assert [damage["kind"] for damage in trial["damages"]] == ["lostData"]
+    done = lab("run", "survive-labs/update-web.yaml")
+    assert (done.returncode, ".marker" in done.stdout + done.stderr) == (1, True), done.stdout + done.stderr
+
+
 def test_a_writer_that_stores_nothing_is_refused_before_any_trial() -> None:
     compose("compose.yaml", web=SERVER)
     done = lab("try", "compose.yaml", "--survive", *ALONE, "--write=curl -s http://$NODE:8080/$N", "--read=true")

@@ -50,7 +50,9 @@ package struct SurvivalRun: Sendable {
             labs.events(.note(note))
         }
         for danger in Danger.all(in: stack) { labs.events(.note("Danger: \(danger.line(in: stack))")) }
-        for note in options.supply.notes { labs.events(.note(note)) }
+        for note in options.supply.notes + NodeStorage(of: stack, former: options.former?.stack).notes {
+            labs.events(.note(note))
+        }
         var all = labs
         all.instance = nil
         try await all.removeAbandoned(stack.name)

@@ -69,6 +69,7 @@ import Testing
 
     @Test(arguments: [
         ("node.labels.db == a", "'data:/data'", "", "b:volumes!"), ("", "'data:/data'", "", "b:volumes!"),
+        ("node.role == manager", "'data:/data'", "", "b:volumes"), ("", "'data:/data:ro'", "", ""),
         ("node.labels.db == b", "'data:/data'", "", ""), ("node.labels.db == a", "'data:/data'", "--dir /data/b", ""),
         ("node.labels.db == a", "{type: volume, source: data, target: /data, volume: {subpath: b}}", "", ""),
     ])
@@ -80,6 +81,13 @@ import Testing
             b: {image: redis, command: redis-server \(option), volumes: [\(mount)], deploy: {placement: {constraints: [\(constraint)]}}}
             """
         #expect(try dangers(services) == expected)
+    }
+
+    @Test func `databases on different nodes meet on a file server`() throws {
+        let services = ["a", "b"].map {
+            "\($0): {image: redis, volumes: ['data:/data'], deploy: {placement: {constraints: [node.hostname == \($0)]}}}"
+        }
+        #expect(try dangers(services.joined(separator: ", "), volume: "driver_opts: {type: nfs}") == "b:volumes!")
     }
 
     @Test(arguments: [("", "node.role == manager", true), ("node.labels.db == yes", "node.labels.db==yes", false)])

@@ -51,17 +51,21 @@ struct Danger: Sendable, Equatable {
         guard let files = DatabaseFiles(service),
             !stack.name(ofVolume: files.source).contains(#/\{\{[^}]*\.(Task|Service)\.(ID|Name)/#)
         else { return [] }
+        let isRemote = NodeStorage(of: stack).remoteVolumes.contains(files.source)
         let rival = services.first { other in
             // The members of a cluster often have the same volume name on different nodes.
-            let (own, others) = (Set(service.constraints), Set(other.constraints))
-            return other.name < service.name && !other.isJob && !service.isJob && DatabaseFiles(other) == files
-                && (own.isSubset(of: others) || others.isSubset(of: own))
+            let areApart = !service.pins.isSubset(of: other.pins) && !other.pins.isSubset(of: service.pins)
+            return other.name < service.name && DatabaseFiles(other) == files && (isRemote || !areApart)
+                && [service, other].allSatisfy { !$0.isJob && $0.writableSources.contains(files.source) }
         }
         guard let rival else { return [] }
-        // A configuration file may choose another folder, and Redis other file names.
-        let isCertain = [service, rival].allSatisfy { files.kind.folder(of: $0) != nil && !$0.commandText.contains("filename") }
+        let (own, others) = (Set(service.constraints), Set(rival.constraints))
+        // Other constraints may keep them apart. A configuration file may choose another folder, and Redis other file names.
+        let isCertain =
+            (isRemote || own.isSubset(of: others) || others.isSubset(of: own))
+            && [service, rival].allSatisfy { files.kind.folder(of: $0) != nil && !$0.commandText.contains("filename") }
         let text =
-            "keeps its data in \(files.source), as \(rival.name) does, and both may run on one node: give each its own volume"
+            "keeps its data in \(files.source), as \(rival.name) does, so both may get the same files: give each its own volume"
         return [Danger(service: service.name, key: "volumes", text: text, isFatal: isCertain)]
     }
 

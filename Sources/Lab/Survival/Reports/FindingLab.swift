@@ -110,6 +110,13 @@ struct FindingLab {
                 "run": Self.script("\(source) | docker-machine ssh \(report.layout.leader) \(creation)"),
             ]
         }
+        let directories = NodeStorage(of: report.stack).directories.map(ShellWord.quote).joined(separator: " ")
+        for node in report.layout.nodes where !directories.isEmpty {
+            steps.append([
+                "name": Self.text("create the directories of \(node.name)"), "on": Node(node.name),
+                "run": Self.script("sudo mkdir -p -m 777 \(directories)" + (report.topology.isLight ? "" : " && sync")),
+            ])
+        }
         steps += [
             [
                 "name": "deploy the stack",

@@ -80,7 +80,7 @@ extension SurvivalReport {
             if results.contains(where: losesOnlyWrites) { return note }
             return resultsWithAdvice.contains(where: losesOnlyWrites) ? "With the changes, \(note)" : nil
         }
-        notes += survey.notes + options.supply.notes + droppedAdvice
+        notes += survey.notes + options.supply.notes + NodeStorage(of: stack, former: options.former?.stack).notes + droppedAdvice
         notes += uncured.map {
             "Tried for \($0.service) in \"\($0.trial.title)\", without a clear gain: \($0.candidates.map(\.change).joined(separator: "; "))"
         }
@@ -148,7 +148,9 @@ extension SurvivalReport {
         // The longest outage can hide that of another probe.
         for (index, probe) in survey.probes.enumerated() {
             let (old, new) = (before.outage(ofProbe: index), after.outage(ofProbe: index))
-            if grows(old, new) { return "the outage of \(probe.service) in \(id) grows from \(old.outageText) to \(new.outageText)" }
+            if grows(old, new) {
+                return "the outage of \(probe.service) in \(id) grows from \(old.outageText) to \(new.outageText)"
+            }
         }
         return nil
     }

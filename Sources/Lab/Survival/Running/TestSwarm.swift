@@ -102,6 +102,7 @@ actor TestSwarm {
         former?.apply(additions)
         let first = former ?? stack
 
+        if let script = NodeStorage(of: stack, former: former).script { try await onAllNodes(script) }
         let swarm = try await lab.fleet.swarm(of: layout.leader)
         try await label(layout, in: swarm, isOpen: false)
         try await StackDeployment(lab, stack: first, timeout: timeout).submit(first, on: layout.leader, anew: true)

@@ -67,6 +67,8 @@ def test_a_power_failure_of_a_virtual_machine_loses_only_unsynced_writes(
         if found >= harmed:
             break
     assert found == harmed
+    assert trial["verdict"] == ("failed" if harmed else "survived")
+    assert harmed or all(trial["writes"][service]["acknowledged"] > 0 for service in ("postgres", "redis"))
 
 
 def test_a_wrong_password_is_no_pass() -> None:
@@ -84,6 +86,15 @@ def test_redis_without_a_volume_loses_its_writes_and_gets_no_second_primary() ->
     assert [trial["verdict"] for trial in report["trials"]] == ["failed", "survived"]
     assert changes(report) == ["primary volumes: [primary-data:/data]"]
     assert "# BY HAND: first copy" in Path("survive.override.yaml").read_text()
+
+
+def test_a_read_only_server_is_a_replica_only_if_writes_reach_it() -> None:
+    choose("standby")
+    report = survive(*ALONE, "--only=kill:standby", "--no-advice")
+    assert report["databases"] == ["cache", "primary"]
+    assert report["trials"][0]["verdict"] == "survived"
+    for start in ("standby is a read-only replica", "orphan takes no writes (it is read-only", "cache does not say when it syncs"):
+        assert any(note.startswith(start) for note in report["notes"]), report["notes"]
 
 
 def test_a_volume_at_the_wrong_path_fails_all_trials_and_the_override_leaves_only_unsynced_writes() -> None:

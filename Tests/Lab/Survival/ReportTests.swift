@@ -175,15 +175,15 @@ import Testing
         #expect(try summary(elsewhere, longer) == "They have a cost: the outage of web in kill:web grows from 0 s to 6.0 s")
     }
 
-    @Test(arguments: [true, false]) func `a read-only database is a replica only beside a primary`(hasPrimary: Bool) throws {
+    @Test(arguments: [true, false]) func `a read-only database passes only as a replica`(isReplica: Bool) throws {
         let project = try Project(web: "init: true")
         var survey = project.survey
         survey.data["web"] = [.init(path: "/data", isAnonymous: true, isWritten: true)]
-        survey.stores = [.init(service: "db", fullName: "shop_db", kind: hasPrimary ? .redis : .postgres, port: 6379)]
-        survey.add(readOnly: .init(service: "web", fullName: "shop_web", kind: .redis, port: 6379))
+        survey.stores = [.init(service: "db", fullName: "shop_db", kind: .redis, port: 6379)]
+        survey.add(readOnly: .init(service: "web", fullName: "shop_web", kind: .redis, port: 6379), isReplica: isReplica)
         let result = TrialResult(.kill)
-        #expect(try project.report([result], survey: survey).verdict(of: result) == (hasPrimary ? .survived : .unknown))
-        #expect(survey.data["web"]?.isEmpty == hasPrimary)
+        #expect(try project.report([result], survey: survey).verdict(of: result) == (isReplica ? .survived : .unknown))
+        #expect(survey.data["web"]?.isEmpty == isReplica)
     }
 
     @Test func `the report says what was not tried, and why red bars are no failure`() throws {

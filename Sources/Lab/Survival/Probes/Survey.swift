@@ -64,10 +64,10 @@ struct Survey: Sendable {
 
     func store(_ service: String) -> Store? { stores.first { $0.service == service } }
 
-    /// Adds a read-only database, after all that take writes. Without a primary among those, nothing checks its data.
-    mutating func add(readOnly store: Store) {
-        guard stores.contains(where: { $0.kind == store.kind }) else {
-            return unwritable[store.service] = "it is read-only, and no other service is its primary"
+    /// Adds a read-only database. Nothing checks its data unless it is a replica of one that takes writes.
+    mutating func add(readOnly store: Store, isReplica: Bool) {
+        guard isReplica else {
+            return unwritable[store.service] = "it is read-only, and gets no copy of the writes to another service"
         }
         notes.append("\(store.service) is a read-only replica, so it gets no writes")
         // A replica of Redis fetches all data when it starts.

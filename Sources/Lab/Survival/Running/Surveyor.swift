@@ -9,7 +9,7 @@ struct Surveyor {
     private let lab: Workspace
     private let options: SurvivalOptions
     private var survey: Survey
-    private var readOnlyStores: [Survey.Store] = []
+    private var readOnlyStores: [(Survey.Store, TaskContainer)] = []
 
     /// - Parameter status: says that all services run.
     init(of lab: Workspace, services: [ServiceOutline], status: StackStatus, options: SurvivalOptions) {
@@ -32,7 +32,9 @@ struct Surveyor {
         try await waitForServers()
         try await findProbes(through: nodes)
         for service in survey.services { try await examine(service) }
-        for store in readOnlyStores { survey.add(readOnly: store) }
+        for (store, container) in readOnlyStores {
+            survey.add(readOnly: store, isReplica: try await isReplica(store, in: container))
+        }
         if !options.commands.isEmpty {
             lab.events(.note("Trying your commands while nothing happens"))
             try await UserWorkload(options.commands, of: nil, in: lab, timeouts: (survey.requestTimeout * 3, options.timeout))
@@ -165,7 +167,7 @@ struct Surveyor {
         let deadline = SuspendingClock.now + survey.requestTimeout * 15
         while !writer.isAnswering, .now < deadline {
             if writer.log.lastFailure?.contains(#/READONLY|read-only (transaction|option)|not master|not primary/#) == true {
-                return readOnlyStores.append(store)
+                return readOnlyStores.append((store, container))
             }
             try await Task.sleep(for: .milliseconds(200))
         }
@@ -184,6 +186,18 @@ struct Surveyor {
             survey.notes.append("\(store.service) does not say when it syncs (\(error)), so try power failures with --repeat")
         }
         survey.stores.append(store)
+    }
+
+    /// Returns true if the writes to another service reach a read-only database.
+    private func isReplica(_ store: Survey.Store, in container: TaskContainer) async throws -> Bool {
+        guard survey.stores.contains(where: { $0.kind == store.kind }) else { return false }
+        lab.events(.machine("probes", "looking for a copy of the writes in \(store.service)"))
+        let (reader, deadline) = (DatabaseWriter(store, in: lab, survey: survey), SuspendingClock.now + survey.patience)
+        while .now < deadline {
+            if (try? await reader.findsValue(in: container)) == true { return true }
+            try await Task.sleep(for: survey.requestTimeout)
+        }
+        return false
     }
 
     /// - Parameter databaseFolder: holds data, also if the server has not saved any yet.

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# database-client KIND PORT ARGUMENT...: runs the statements of its input with the client of a database's image, and stops at the first
-# error. It finds the credentials where the official images and Bitnami's do. The arguments are those of the server.
-kind=$1 port=$2
-shift 2
+# database-client KIND PORT ACTION ARGUMENT...: runs the statements of its input with the client of a database's image, and stops at the
+# first error. It finds the credentials where the official images and Bitnami's do. The arguments are those of the server.
+kind=$1 port=$2 action=$3
+shift 3
 
 # Prints the first variable that is set, directly or as NAME_FILE.
 setting() {
@@ -30,6 +30,10 @@ redis_passwords() {
         printf '%s\n' "$word"
         case $word in *.conf) cat "$word" ;; esac
     done 2>/dev/null | sed -n "s/^[^#]*requirepass  *[\"']\{0,1\}\([^\"' ]*\).*/\1/p"
+    # A shell in the command may take it from any variable.
+    for variable in $(printf '%s\n' "$@" | sed -n 's/.*requirepass  *"\{0,1\}[$]{\{0,1\}\([A-Za-z_][A-Za-z0-9_]*\).*/\1/p'); do
+        setting "$variable" && echo
+    done
     for file in /run/secrets/*; do [ ! -r "$file" ] || printf '%s\n' "$(head -n 1 "$file")"; done
 }
 
@@ -47,7 +51,8 @@ case $kind in
         password=$(setting MARIADB_PASSWORD MYSQL_PASSWORD) start="use \`$database\`;"
         if [ -z "$user" ] || [ -z "$database" ]; then
             user=root password=$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD)
-            start='create database if not exists swarmlab; use swarmlab;'
+            start='use swarmlab;'
+            [ "$action" = peek ] || start="create database if not exists swarmlab; $start"
         fi
         { echo "$start" && cat; } |
             MYSQL_PWD=$password "$client" --batch --skip-column-names --unbuffered --skip-reconnect --host 127.0.0.1 --port "$port" --user "$user"

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # database CLIENT KIND CONTAINER PORT read: prints the stored numbers, and then "end".
+# database CLIENT KIND CONTAINER PORT peek: prints one stored number, and creates nothing, so that a replica allows it.
 # database CLIENT KIND CONTAINER PORT settings: prints the names and values of the settings that decide when a write is synced.
 # database CLIENT KIND CONTAINER PORT write FIRST LAST MILLISECONDS: stores numbers over one connection, and prints each as soon as the
 # server has acknowledged it. CLIENT is the text of database-client.sh.
@@ -13,6 +14,9 @@ statements() {
         postgres-settings) echo "select 'fsync'; show fsync; select 'synchronous_commit'; show synchronous_commit;" ;;
         mysql-settings) echo "select 'innodb_flush_log_at_trx_commit'; select @@innodb_flush_log_at_trx_commit;" ;;
         mongo-settings) echo "print('replication'); print(db.isMaster().setName ? 'on' : 'off')" ;;
+        redis-peek) echo 'ZRANGE swarmlab:writes 0 0' ;;
+        mongo-peek) echo "db.getMongo().setReadPref('secondaryPreferred'); $collection print('' + writes.findOne()._id)" ;;
+        *-peek) echo 'select n from swarmlab_writes limit 1;' ;;
         redis-read) printf '%s\n' 'ZRANGE swarmlab:writes 0 -1' 'ECHO end' ;;
         mongo-read) echo "$collection writes.find().forEach(function (row) { print('' + row._id) }); print('end')" ;;
         mongo-write) echo "$collection for (var n = $first; n <= $last; n++) { writes.insertOne({_id: n}); print('' + n); sleep($pause) }" ;;
@@ -35,4 +39,4 @@ statements() {
 }
 
 mapfile -t words < <(docker inspect --format '{{range .Args}}{{println .}}{{end}}' "$container")
-statements | docker exec --interactive "$container" sh -c "$client" sh "$kind" "$port" "${words[@]}"
+statements | docker exec --interactive "$container" sh -c "$client" sh "$kind" "$port" "$action" "${words[@]}"

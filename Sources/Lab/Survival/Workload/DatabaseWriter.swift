@@ -62,9 +62,19 @@ final class DatabaseWriter: Sendable {
         }
     }
 
-    /// Asks for ``Survey/Store/lateSync``. A server that hides its settings has none.
+    /// Asks for ``Survey/Store/lateSync``.
+    ///
+    /// - Throws: ``LabError`` if the server hides its settings.
     func lateSync(of target: TaskContainer) async throws -> String? {
-        Database.lateSync(in: try await run(["settings"], in: target, timeout: timeout * 15) { _, _ in }.text.nonEmptyLines)
+        let result = try await run(["settings"], in: target, timeout: timeout * 15) { _, _ in }
+        guard result.succeeded else { throw LabError(result.complaint) }
+        return Database.lateSync(in: result.text.nonEmptyLines)
+    }
+
+    /// Returns true if a server has a value of any writer.
+    func findsValue(in target: TaskContainer) async throws -> Bool {
+        let result = try await run(["peek"], in: target, timeout: timeout * 15) { _, _ in }
+        return result.succeeded && result.text.nonEmptyLines.contains { Int($0) != nil }
     }
 
     private func connect(to target: TaskContainer) async {

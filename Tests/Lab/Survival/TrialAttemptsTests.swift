@@ -14,9 +14,17 @@ import Testing
         #expect(attempts.result.isConclusive && attempts.result.damages.map(\.kind) == [.down, .lostWrites])
     }
 
+    @Test mutating func `one burst of other work costs no swarm`() {
+        var burst = TrialResult(.kill)
+        burst.record(load: HostLoad.limit + 1)
+        #expect(!attempts.needsFewerSwarms(after: burst) && attempts.needsFewerSwarms(after: burst.onBusyComputer))
+        #expect(attempts.add(burst, hadSpareSwarm: true) == .repeatNow)
+        #expect(attempts.needsFewerSwarms(after: burst) && !attempts.needsFewerSwarms(after: TrialResult(.kill)))
+    }
+
     @Test mutating func `a computer that stays busy gives no result`() {
         let decisions = [true, false, false, false].map {
-            attempts.add(TrialResult(.kill).onBusyComputer, hasFewerNeighbours: $0)
+            attempts.add(TrialResult(.kill).onBusyComputer, hadSpareSwarm: $0)
         }
         #expect(decisions == [.repeatNow, .repeatWhenQuiet, .repeatWhenQuiet, .stop])
         #expect(attempts.result.error?.hasPrefix("no result") == true)

@@ -49,11 +49,10 @@ final class SwarmPool: Sendable {
             defer { if !isRetired { release.yield(swarm) } }
             report { $0.atWork.append(name) }
             let (latest, hasTimedOut) = try await attempt(trial, with: changes, on: swarm)
-            if latest.isBusy { isRetired = await retire(swarm, among: swarms) }
+            let hadSpareSwarm = options.swarms == nil && swarms > 1
+            if hadSpareSwarm, attempts.needsFewerSwarms(after: latest) { isRetired = await retire(swarm, among: swarms) }
             let isDone =
-                switch attempts.add(
-                    latest, hasTimedOut: hasTimedOut, hasFewerNeighbours: progress.withLock { $0.swarms < swarms })
-                {
+                switch attempts.add(latest, hasTimedOut: hasTimedOut, hadSpareSwarm: hadSpareSwarm) {
                 case .stop: true
                 case .repeatNow: false
                 case .repeatWhenQuiet: try await !HostLoad.waitForRoom(within: .seconds(60))
@@ -94,10 +93,10 @@ final class SwarmPool: Sendable {
         return (result, hasTimedOut)
     }
 
-    /// Removes a swarm from a busy computer, unless it is the last one, or another one has gone since its trial began.
+    /// Removes a swarm from a busy computer, unless another one has gone since its trial began.
     private func retire(_ swarm: TestSwarm, among swarms: Int) async -> Bool {
         let isRetired = progress.withLock { progress in
-            guard options.swarms == nil, swarms > 1, progress.swarms == swarms else { return false }
+            guard progress.swarms == swarms else { return false }
             progress.swarms -= 1
             return true
         }

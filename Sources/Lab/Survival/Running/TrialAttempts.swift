@@ -9,14 +9,22 @@ struct TrialAttempts {
     /// The attempt that shows most.
     private(set) var result: TrialResult
     private var errors = 0
+    private var wasBusy = false
+    /// The number of busy attempts for which no swarm could make room.
     private var busyAttempts = 0
 
     init(of trial: Trial) { result = TrialResult(trial: trial, error: "it has not run") }
 
+    /// Returns true if the computer was so busy, or busy so often, that a swarm should go. A short burst of other work must not
+    /// slow the whole run down.
+    func needsFewerSwarms(after attempt: TrialResult) -> Bool {
+        attempt.isBusy && (wasBusy || attempt.load > HostLoad.limit * 1.5)
+    }
+
     /// - Parameters:
     ///   - hasTimedOut: true if the swarm was still at work. New machines would be no faster.
-    ///   - hasFewerNeighbours: true if a swarm was removed from the computer since the attempt began.
-    mutating func add(_ attempt: TrialResult, hasTimedOut: Bool = false, hasFewerNeighbours: Bool = false) -> Decision {
+    ///   - hadSpareSwarm: true if the attempt began beside another swarm, and one of them may be removed.
+    mutating func add(_ attempt: TrialResult, hasTimedOut: Bool = false, hadSpareSwarm: Bool = false) -> Decision {
         if result.error != nil {
             result = attempt
         } else if attempt.error == nil {
@@ -25,7 +33,8 @@ struct TrialAttempts {
         }
         if attempt.isConclusive { return .stop }
         if attempt.isBusy {
-            if hasFewerNeighbours { return .repeatNow }
+            wasBusy = true
+            if hadSpareSwarm { return .repeatNow }
             busyAttempts += 1
             return busyAttempts < 3 ? .repeatWhenQuiet : .stop
         }

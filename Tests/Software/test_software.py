@@ -97,6 +97,14 @@ def test_a_read_only_server_is_a_replica_only_if_writes_reach_it() -> None:
         assert any(note.startswith(start) for note in report["notes"]), report["notes"]
 
 
+def test_a_replica_set_of_mongodb_has_a_primary_and_a_replica() -> None:
+    choose("replica-set")
+    report = survive(*ALONE, "--only=blackout", "--no-advice")
+    assert report["databases"] == ["first"]
+    assert "second is a read-only replica, so it gets no writes" in report["notes"]
+    assert "first can lose writes, because it has w=1" in report["trials"][0]["doubts"]
+
+
 def test_a_volume_at_the_wrong_path_fails_all_trials_and_the_override_leaves_only_unsynced_writes() -> None:
     choose("queue")
     report = survive(*ALONE)

@@ -61,7 +61,7 @@ enum Database: String, Sendable, CaseIterable {
     static func lateSync(in lines: [String]) -> String? {
         let late: Set = [
             "fsync=off", "synchronous_commit=off", "innodb_flush_log_at_trx_commit=0", "innodb_flush_log_at_trx_commit=2",
-            "appendonly=no", "appendfsync=everysec", "appendfsync=no", "replication=off",
+            "appendonly=no", "appendfsync=everysec", "appendfsync=no", "replication=off", "w=1",
         ]
         return zip(lines, lines.dropFirst()).map { "\($0)=\($1)" }.first(where: late.contains)
     }

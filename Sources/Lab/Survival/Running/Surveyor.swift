@@ -165,12 +165,14 @@ struct Surveyor {
         let writing = Task { await writer.run() }
         defer { writing.cancel() }
         let deadline = SuspendingClock.now + survey.requestTimeout * 15
-        while !writer.isAnswering, .now < deadline {
-            if writer.log.lastFailure?.contains(#/READONLY|read-only (transaction|option)|not master|not primary/#) == true {
-                return readOnlyStores.append((store, container))
-            }
+        var isReadOnly: Bool {
+            writer.log.lastFailure?.contains(#/READONLY|read-only (transaction|option)|not master|not primary/#) == true
+        }
+        // All members of a new replica set of MongoDB are read-only until they have voted.
+        while !writer.isAnswering, !isReadOnly || store.kind == .mongo, .now < deadline {
             try await Task.sleep(for: .milliseconds(200))
         }
+        if !writer.isAnswering, isReadOnly { return readOnlyStores.append((store, container)) }
         do {
             guard writer.isAnswering else { throw LabError(writer.log.lastFailure ?? "its client does not answer") }
             guard try await writer.count().lost == 0 else { throw LabError("it does not return what it has acknowledged") }

@@ -13,7 +13,11 @@ statements() {
         redis-settings) printf 'CONFIG GET %s\n' appendonly appendfsync ;;
         postgres-settings) echo "select 'fsync'; show fsync; select 'synchronous_commit'; show synchronous_commit;" ;;
         mysql-settings) echo "select 'innodb_flush_log_at_trx_commit'; select @@innodb_flush_log_at_trx_commit;" ;;
-        mongo-settings) echo "print('replication'); print(db.isMaster().setName ? 'on' : 'off')" ;;
+        mongo-settings)
+            echo "print('replication'); print(db.isMaster().setName ? 'on' : 'off');"
+            # The default write concern waits for the journal only from version 5 on.
+            echo "print('w'); print(parseInt(db.version()) < 5 ? '1' : 'majority')"
+            ;;
         redis-peek) echo 'ZRANGE swarmlab:writes 0 0' ;;
         mongo-peek) echo "db.getMongo().setReadPref('secondaryPreferred'); $collection print('' + writes.findOne()._id)" ;;
         *-peek) echo 'select n from swarmlab_writes limit 1;' ;;

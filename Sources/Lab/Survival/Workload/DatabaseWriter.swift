@@ -57,7 +57,7 @@ final class DatabaseWriter: Sendable {
         try await log.count {
             guard let target = state.withLock({ $0.target }) else { throw LabError("it has no running task") }
             let result = try await run(["read"], in: target, timeout: timeout * 15) { _, _ in }
-            guard result.succeeded, result.text.nonEmptyLines.last == "end" else { throw LabError(result.complaint) }
+            guard result.succeeded, result.text.nonEmptyLines.last == "end" else { throw LabError(result.refusal) }
             return result.text
         }
     }
@@ -67,7 +67,7 @@ final class DatabaseWriter: Sendable {
     /// - Throws: ``LabError`` if the server hides its settings.
     func lateSync(of target: TaskContainer) async throws -> String? {
         let result = try await run(["settings"], in: target, timeout: timeout * 15) { _, _ in }
-        guard result.succeeded else { throw LabError(result.complaint) }
+        guard result.succeeded else { throw LabError(result.refusal) }
         return Database.lateSync(in: result.text.nonEmptyLines)
     }
 
@@ -109,7 +109,7 @@ final class DatabaseWriter: Sendable {
                     self.state.withLock { _ = $0.answered.insert(target.id) }
                 }
             }
-            if !result.succeeded { log.fail(result.complaint) }
+            if !result.succeeded { log.fail(result.refusal) }
         } catch {
             if !Task.isCancelled { log.fail("\(error)") }
         }
@@ -125,5 +125,15 @@ final class DatabaseWriter: Sendable {
         return try await OutputLimit(bytes: WriteLog.maxOutput).run(output) { [lab] in
             try await lab.fleet.run("bash", on: target.node, input: Data(script.utf8), timeout: timeout, output: $0)
         }
+    }
+}
+
+extension CommandResult {
+    /// The error of a database's client. MongoDB's shell prints a stack trace and its exit status after it.
+    fileprivate var refusal: String {
+        let line = (text.nonEmptyLines.suffix(100) + errorText.nonEmptyLines.suffix(100)).last {
+            $0.contains(#/(?i)"errmsg"|error: /#)
+        }
+        return line.map { String($0.trimmed.prefix(200)) } ?? complaint
     }
 }

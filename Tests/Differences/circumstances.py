@@ -30,6 +30,7 @@ class Objects:
     #: Each container, after the role of its node.
     containers: list[tuple[str, Any]] = field(default_factory=list)
     raft: dict[str, int] = field(default_factory=lambda: {"SnapshotInterval": 10000, "LogEntriesForSlowFollowers": 500})
+    tasks: list[Any] = field(default_factory=list)
     #: The ID and the start time of a container, and a network that it was disconnected from.
     departures: frozenset[tuple[str, str, str]] = frozenset()
     #: The ID of a container, and one of its networks that was removed while it was stopped.
@@ -148,6 +149,11 @@ def of_service(service: Any, objects: Objects) -> Iterator[str]:
         reserved.get(key, 0) > offer[key] for offer in offers for key in ("NanoCPUs", "MemoryBytes")
     ):
         yield "reserves more than a node has"
+    if "GlobalJob" in spec["Mode"]:
+        run = (service["ID"], service["JobStatus"]["JobIteration"], "complete")
+        nodes = [task["NodeID"] for task in objects.tasks if (task["ServiceID"], task.get("JobIteration"), task["Status"]["State"]) == run]
+        if len(nodes) > len(set(nodes)):
+            yield f"has completed again on one of its {len(set(nodes))} nodes"
     yield from of_previous_spec(service, objects)
 
 

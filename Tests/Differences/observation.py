@@ -88,7 +88,7 @@ class Observation:
         spec = swarm.get("manager", "/swarm")["Spec"]
         self._add("swarm", spec)
         self.objects = Objects(
-            self._services, self._networks, others["secret"], others["config"], others["node"], self._containers, spec["Raft"]
+            self._services, self._networks, others["secret"], others["config"], others["node"], self._containers, spec["Raft"], self._tasks
         )
         self._add_services()
         self._add_networks()

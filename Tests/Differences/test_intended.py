@@ -132,6 +132,7 @@ DEFECTS = {
     "an alias does not resolve": next_to("inside c1 resolves box", ours=MISSING),
     "an alias has a foreign address": next_to("inside c1 resolves box", ours='["c3@n2"]'),
     "a connected container lacks its line": next_to(r"inside c\d file /etc/hosts", circumstances=()),
+    "a global job leaves a node out": next_to("tasks st_job complete", ours="1"),
     "former runs of a job keep running": Difference("tasks st_job running", "2", MISSING),
     "an oversized service gets ever more tasks": next_to("new oversized tasks s1", ours="9"),
     "a Raft setting returns to its default": next_to("swarm Raft.SnapshotInterval", circumstances=("SnapshotInterval was last 2",)),

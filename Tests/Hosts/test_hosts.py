@@ -160,7 +160,7 @@ def test_students_go_on_after_their_host_has_failed(tmp_path: Path) -> None:
         page.goto(f"https://10.78.0.11:8443/#{keys[student]}")
         page.wait_for_url("https://10.78.0.12:8443/**")
         page.get_by_role("button", name="Show me").click()
-        page.get_by_text("Done. Go on").wait_for()
+        page.locator("#lesson .state.done").wait_for()
         eventually("the trainer sees it", "class", "ls", pattern=rf"{student} +root@big2 .* online")
         status = ["ssh", "root@big2", "cat $MACHINE_STORAGE_PATH/classes/lesson/status.json"]
         deadline = time.monotonic() + PATIENCE

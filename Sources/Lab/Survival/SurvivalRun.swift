@@ -50,9 +50,7 @@ package struct SurvivalRun: Sendable {
             labs.events(.note(note))
         }
         for danger in Danger.all(in: stack) { labs.events(.note("Danger: \(danger.line(in: stack))")) }
-        for note in options.supply.notes + NodeStorage(of: stack, former: options.former?.stack).notes {
-            labs.events(.note(note))
-        }
+        for note in options.supply.notes + options.storage.notes { labs.events(.note(note)) }
         var all = labs
         all.instance = nil
         try await all.removeAbandoned(stack.name)
@@ -175,7 +173,8 @@ package struct SurvivalRun: Sendable {
         let machines = "machines:\n" + layout.nodes.map { "  \"\($0.name)\": \($0.role)\n" }.joined()
         try await run.withLab(stack.name, machines: machines, from: files[0]) { lab, _ in
             let swarm = TestSwarm(
-                lab, stack: stack, former: options.former?.stack, layout: layout, options: labs.up, timeout: options.timeout)
+                lab, stack: stack, former: options.former?.stack, storage: options.storage, layout: layout, options: labs.up,
+                timeout: options.timeout)
             try await withSwarms(numbers.dropFirst()) { try await body([swarm] + $0) }
         }
     }

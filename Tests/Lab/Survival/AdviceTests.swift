@@ -145,6 +145,21 @@ import Testing
         #expect(try check?.override.text(version: nil).contains("600s") == true)
     }
 
+    @Test(arguments: [("/etc/ssl/certs:/etc/ssl/certs", true), ("data:/data:ro", true), ("data:/data", false)])
+    func `a service is bound to its data unless another one writes them`(mount: String, isBound: Bool) throws {
+        let project = try Project(
+            """
+            services:
+              web: {image: nginx, volumes: ['data:/data', '/etc/ssl/certs:/etc/ssl/certs']}
+              worker: {image: nginx, volumes: ['\(mount)']}
+            volumes: {data: }
+            """)
+        var survey = project.survey
+        survey.data["web"] = [.init(path: "/data", isAnonymous: false)]
+        let found = Symptom.ofFaults(of: project.services[0], in: [TrialResult(.kill, damage: .lostData)], survey: survey)
+        #expect(found.flatMap(\.candidates).contains { $0.nodeLabel != nil } == isBound)
+    }
+
     @Test func `a step by hand stands above its line in the override`() throws {
         let project = try Project(web: "volumes: [/data]")
         var survey = project.survey

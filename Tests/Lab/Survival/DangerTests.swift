@@ -56,6 +56,9 @@ import Testing
         ("image: postgres", true), ("image: postgres:alpine, volumes: ['data:/var/lib/postgres/data']", true),
         ("image: postgres, volumes: ['data:/var/lib/postgresql/data']", false),
         ("image: postgres:18, volumes: ['data:/var/lib/postgresql/data']", true),
+        ("image: postgres, volumes: ['/srv/server.crt:/var/lib/postgresql/server.crt']", true),
+        ("image: postgres, volumes: ['data:/var/lib/postgresql/18/docker']", false),
+        ("image: postgres:19, volumes: ['data:/var/lib/postgresql/18/docker']", true),
         ("image: pgvector/pgvector:0.8.1-pg18, volumes: ['data:/var/lib/postgresql']", false),
         ("image: lscr.io/linuxserver/mariadb, volumes: ['data:/config']", false),
         ("image: mysql, command: --datadir=/srv/db/, volumes: ['data:/srv/db']", false),
@@ -69,7 +72,9 @@ import Testing
 
     @Test(arguments: [
         ("node.labels.db == a", "'data:/data'", "", "b:volumes!"), ("", "'data:/data'", "", "b:volumes!"),
-        ("node.role == manager", "'data:/data'", "", "b:volumes"), ("", "'data:/data:ro'", "", ""),
+        ("node.role == manager", "'data:/data'", "", "b:volumes"), ("node.labels.db != a", "'data:/data'", "", ""),
+        ("", "'data:/data:ro'", "", "b:volumes"), ("node.labels.db == a", "'data:/data:ro'", "", ""),
+        ("node.hostname == one", "'data:/data'", "", "b:volumes"), ("node.labels.DB == b", "'data:/data'", "", "b:volumes"),
         ("node.labels.db == b", "'data:/data'", "", ""), ("node.labels.db == a", "'data:/data'", "--dir /data/b", ""),
         ("node.labels.db == a", "{type: volume, source: data, target: /data, volume: {subpath: b}}", "", ""),
     ])

@@ -179,7 +179,6 @@ import Testing
         let project = try Project(web: "init: true")
         var survey = project.survey
         survey.data["web"] = [.init(path: "/data", isAnonymous: true, isWritten: true)]
-        survey.stores = [.init(service: "db", fullName: "shop_db", kind: .redis, port: 6379)]
         survey.add(readOnly: .init(service: "web", fullName: "shop_web", kind: .redis, port: 6379), isReplica: isReplica)
         let result = TrialResult(.kill)
         #expect(try project.report([result], survey: survey).verdict(of: result) == (isReplica ? .survived : .unknown))

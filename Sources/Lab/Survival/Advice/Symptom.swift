@@ -99,9 +99,10 @@ extension Symptom {
             $0.trial.service == service.name && !$0.has(.down, in: service) && $0.tally.outage > .seconds(1)
         }
         let losses = (faults + results.filter { $0.trial.kind == .update }).filter { $0.has(.lostData, in: service) }
-        let isOnlyWriter = survey.services.allSatisfy {
-            $0.name == service.name || $0.writableSources.isDisjoint(with: service.writableSources)
-        }
+        // Services also share directories without data, such as the node's certificates.
+        let paths = (survey.data[service.name] ?? []).map(\.path)
+        let sources = service.mounts.filter { $0.isWritable && ($0.isVolume || paths.contains($0.target)) }.compactMap(\.source)
+        let isOnlyWriter = survey.services.allSatisfy { $0.name == service.name || $0.writableSources.isDisjoint(with: sources) }
         return [
             gap.flatMap {
                 Symptom(

@@ -28,6 +28,7 @@ package struct SurvivalOptions: Sendable {
     /// The command as the report shows it.
     package var commandLine = ""
     var accepted: [Acceptance] = []
+    private(set) var storage = NodeStorage(of: [])
 
     package init() {}
 
@@ -35,6 +36,9 @@ package struct SurvivalOptions: Sendable {
 
     /// Takes the settings that the command line lacks from the stack. A stack cannot name commands: it may come from a stranger.
     mutating func complete(from stack: Stack) throws {
+        storage = NodeStorage(of: [stack, former?.stack].compactMap(\.self))
+        // Two swarms would start two servers on the same files.
+        if !storage.remoteVolumes.isEmpty { swarms = swarms ?? 1 }
         guard let own = stack.ownSettings, own != .null else { return }
         try own.check(
             keys: ["probes", "headers", "only", "max_outage", "request_timeout", "timeout", "accept"], of: "x-swarmlab")

@@ -51,12 +51,12 @@ struct Danger: Sendable, Equatable {
         guard let files = DatabaseFiles(service),
             !stack.name(ofVolume: files.source).contains(#/\{\{[^}]*\.(Task|Service)\.(ID|Name)/#)
         else { return [] }
-        let isRemote = NodeStorage(of: stack).remoteVolumes.contains(files.source)
+        let isRemote = stack.isOnFileServer(files.source)
+        // The members of a cluster often have the same volume name on different nodes.
         let rival = services.first { other in
-            // The members of a cluster often have the same volume name on different nodes.
-            let areApart = !service.pins.isSubset(of: other.pins) && !other.pins.isSubset(of: service.pins)
-            return other.name < service.name && DatabaseFiles(other) == files && (isRemote || !areApart)
+            other.name < service.name && (isRemote || service.mayShareNode(with: other))
                 && [service, other].allSatisfy { !$0.isJob && $0.writableSources.contains(files.source) }
+                && DatabaseFiles(other) == files
         }
         guard let rival else { return [] }
         let (own, others) = (Set(service.constraints), Set(rival.constraints))
@@ -74,12 +74,13 @@ struct Danger: Sendable, Equatable {
         service.mounts.filter(\.isVolume).compactMap { mount in
             guard let source = mount.source, !stack.isShared(source) else { return nil }
             let writer = services.first { other in
-                // Two databases do not read each other's files, and must not be told to meet.
-                guard DatabaseFiles(service)?.source != source || DatabaseFiles(other)?.source != source else { return false }
                 // Of two writers, the later one has the danger.
-                return other.writableSources.contains(source)
-                    && (mount.isWritable ? other.name < service.name : other.name != service.name)
-                    && !(other.isGlobal && service.isGlobal) && service.pins.isDisjoint(with: other.pins)
+                guard other.writableSources.contains(source),
+                    mount.isWritable ? other.name < service.name : other.name != service.name,
+                    !(other.isGlobal && service.isGlobal), service.pins.isDisjoint(with: other.pins)
+                else { return false }
+                // Two databases that write their own files there must not be told to meet.
+                return !mount.isWritable || [service, other].contains { DatabaseFiles($0)?.source != source }
             }
             return writer.map {
                 let text =

@@ -83,8 +83,11 @@ enum Database: String, Sendable, CaseIterable {
         let version = (tag.firstMatch(of: #/pg(\d+)/#) ?? tag.prefixMatch(of: #/(\d+)/#)).flatMap { Int($0.1) }
         if let version, version < 18 { return postgres.volume }
         // Without a version in the tag, either layout may be right.
-        let start = "\(postgresHome)/\(version.map(String.init) ?? "")"
-        return service.writablePaths.first { $0.hasPrefix(start) } ?? postgresHome
+        let own = service.writablePaths.first { path in
+            guard let match = path.wholeMatch(of: #/\/var\/lib\/postgresql\/(?:data|(\d+)(?:\/docker)?)/#) else { return false }
+            return version == nil || match.1.flatMap { Int($0) } == version
+        }
+        return own ?? postgresHome
     }
 
     /// The volume of the official image. It hides that part of a mount around it.

@@ -6,12 +6,13 @@ import Processes
 struct NodeStorage: Sendable {
     /// The absolute paths to which services write. A swarm starts no task whose directory is missing.
     let directories: [String]
-    /// The volumes that the nodes mount from another computer.
+    /// The volumes to which services write, and which the nodes mount from another computer.
     let remoteVolumes: [String]
 
-    init(of stack: Stack, former: Stack? = nil) {
+    /// - Parameter releases: the stack, and its former release.
+    init(of releases: [Stack]) {
         var (paths, remote) = (Set<String>(), Set<String>())
-        for stack in [stack, former].compactMap(\.self) {
+        for stack in releases {
             for mount in ServiceOutline.all(in: stack).flatMap(\.mounts) where mount.isWritable {
                 guard let source = mount.source else { continue }
                 let options = stack.volume(source)?["driver_opts"]
@@ -19,7 +20,7 @@ struct NodeStorage: Sendable {
                     if !Self.namesFile(source) || !Self.namesFile(mount.target) { paths.insert(source) }
                 } else if options?["o"]?.string?.contains(#/\br?bind\b/#) == true, let device = options?["device"]?.string {
                     paths.insert(device)
-                } else if options?["type"]?.string?.contains(#/^(nfs|cifs|smb|ceph)/#) == true {
+                } else if stack.isOnFileServer(source) {
                     remote.insert(source)
                 }
             }
@@ -44,5 +45,12 @@ struct NodeStorage: Sendable {
                 "The trials write to the file server of the volume \($0), and can damage its data. "
                     + "If you need these data, name another server in a second Compose file"
             }
+    }
+}
+
+extension Stack {
+    /// Returns true if the nodes mount a volume from another computer.
+    func isOnFileServer(_ name: String) -> Bool {
+        volume(name)?["driver_opts", "type"]?.string?.contains(#/^(nfs|cifs|smb|ceph)/#) == true
     }
 }

@@ -87,6 +87,11 @@ struct ServiceOutline: Sendable {
         return Set(binding.map { "\($0.key)==\($0.value)".lowercased() })
     }
 
+    /// Returns false if no node can satisfy the constraints of both services.
+    func mayShareNode(with other: ServiceOutline) -> Bool {
+        !constraints.contains { own in other.constraints.contains(where: own.contradicts) }
+    }
+
     /// The paths in the container of volumes and folders to which the service may write its data.
     var writablePaths: [String] { mounts.filter(\.isWritable).map(\.target) }
     /// The names of these volumes, and the paths of these folders on the nodes.
@@ -142,6 +147,12 @@ struct Constraint: Sendable, Hashable {
     var label: String? { key.lowercased().hasPrefix("node.labels.") ? String(key.dropFirst("node.labels.".count)) : nil }
     var isAboutRole: Bool { key.lowercased() == "node.role" }
     var isAboutName: Bool { key.lowercased() == "node.hostname" }
+
+    /// Returns true if no node can satisfy both constraints.
+    func contradicts(_ other: Constraint) -> Bool {
+        guard key.lowercased() == other.key.lowercased(), label == other.label else { return false }
+        return value.lowercased() == other.value.lowercased() ? isEqual != other.isEqual : isEqual && other.isEqual
+    }
 
     /// Returns false if a node does not satisfy the constraint. The swarm decides on those about platforms and engines.
     func admits(_ node: Layout.Node) -> Bool {

@@ -110,12 +110,10 @@ struct FindingLab {
                 "run": Self.script("\(source) | docker-machine ssh \(report.layout.leader) \(creation)"),
             ]
         }
-        let directories = NodeStorage(of: report.stack).directories.map(ShellWord.quote).joined(separator: " ")
-        for node in report.layout.nodes where !directories.isEmpty {
-            steps.append([
-                "name": Self.text("create the directories of \(node.name)"), "on": Node(node.name),
-                "run": Self.script("sudo mkdir -p -m 777 \(directories)" + (report.topology.isLight ? "" : " && sync")),
-            ])
+        if let script = report.options.storage.script {
+            steps += report.layout.nodes.map {
+                ["name": Self.text("create the directories of \($0.name)"), "on": Node($0.name), "run": Self.script(script)]
+            }
         }
         steps += [
             [

@@ -2,6 +2,7 @@ import DockerAPI
 import Foundation
 import LabCore
 import LabFile
+import MachineHost
 import Processes
 
 /// Examines the first deployment of a stack.
@@ -9,7 +10,7 @@ struct Surveyor {
     private let lab: Workspace
     private let options: SurvivalOptions
     private var survey: Survey
-    private var readOnlyStores: [(Survey.Store, TaskContainer)] = []
+    private var readOnlyStores: [Survey.Store] = []
 
     /// - Parameter status: says that all services run.
     init(of lab: Workspace, services: [ServiceOutline], status: StackStatus, options: SurvivalOptions) {
@@ -32,9 +33,7 @@ struct Surveyor {
         try await waitForServers()
         try await findProbes(through: nodes)
         for service in survey.services { try await examine(service) }
-        for (store, container) in readOnlyStores {
-            survey.add(readOnly: store, isReplica: try await isReplica(store, in: container))
-        }
+        for store in readOnlyStores { survey.add(readOnly: store, isReplica: try await isReplica(store)) }
         if !options.commands.isEmpty {
             lab.events(.note("Trying your commands while nothing happens"))
             try await UserWorkload(options.commands, of: nil, in: lab, timeouts: (survey.requestTimeout * 3, options.timeout))
@@ -172,7 +171,7 @@ struct Surveyor {
         while !writer.isAnswering, !isReadOnly || store.kind == .mongo, .now < deadline {
             try await Task.sleep(for: .milliseconds(200))
         }
-        if !writer.isAnswering, isReadOnly { return readOnlyStores.append((store, container)) }
+        if !writer.isAnswering, isReadOnly { return readOnlyStores.append(store) }
         do {
             guard writer.isAnswering else { throw LabError(writer.log.lastFailure ?? "its client does not answer") }
             guard try await writer.count().lost == 0 else { throw LabError("it does not return what it has acknowledged") }
@@ -191,15 +190,15 @@ struct Surveyor {
     }
 
     /// Returns true if the writes to another service reach a read-only database.
-    private func isReplica(_ store: Survey.Store, in container: TaskContainer) async throws -> Bool {
+    private func isReplica(_ store: Survey.Store) async throws -> Bool {
         guard survey.stores.contains(where: { $0.kind == store.kind }) else { return false }
         lab.events(.machine("probes", "looking for a copy of the writes in \(store.service)"))
-        let (reader, deadline) = (DatabaseWriter(store, in: lab, survey: survey), SuspendingClock.now + survey.patience)
-        while .now < deadline {
-            if (try? await reader.findsValue(in: container)) == true { return true }
-            try await Task.sleep(for: survey.requestTimeout)
-        }
-        return false
+        let reader = DatabaseWriter(store, in: lab, survey: survey)
+        // A replica may restart until its primary is there.
+        return try await poll(timeout: survey.patience, every: survey.requestTimeout) {
+            guard let container = try await lab.sample().containers(of: store.fullName).first else { return nil }
+            return try await reader.findsValue(in: container) ? true : nil
+        }.result ?? false
     }
 
     /// - Parameter databaseFolder: holds data, also if the server has not saved any yet.

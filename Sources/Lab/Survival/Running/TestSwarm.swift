@@ -30,6 +30,7 @@ actor TestSwarm {
     nonisolated let lab: Workspace
     private let stack: Stack
     private let former: Stack?
+    private let storage: NodeStorage
     private let layout: Layout
     private let options: LabUp.Options
     private let timeout: Duration
@@ -41,8 +42,11 @@ actor TestSwarm {
     private static let checkpoint = "empty"
 
     /// - Parameter timeout: for the services to start.
-    init(_ lab: Workspace, stack: Stack, former: Stack?, layout: Layout, options: LabUp.Options, timeout: Duration) {
-        self.former = former
+    init(
+        _ lab: Workspace, stack: Stack, former: Stack?, storage: NodeStorage, layout: Layout, options: LabUp.Options,
+        timeout: Duration
+    ) {
+        (self.former, self.storage) = (former, storage)
         (self.lab, self.stack, self.layout, self.options, self.timeout) = (lab, stack, layout, options, timeout)
     }
 
@@ -102,7 +106,7 @@ actor TestSwarm {
         former?.apply(additions)
         let first = former ?? stack
 
-        if let script = NodeStorage(of: stack, former: former).script { try await onAllNodes(script) }
+        if let script = storage.script { try await onAllNodes(script) }
         let swarm = try await lab.fleet.swarm(of: layout.leader)
         try await label(layout, in: swarm, isOpen: false)
         try await StackDeployment(lab, stack: first, timeout: timeout).submit(first, on: layout.leader, anew: true)

@@ -190,6 +190,7 @@ struct NodesFaithfulTests {
             """
             set -e; echo x | docker secret create x -; docker service create -q --name plain --label tier=1 --secret x \(program)
             \(network); docker run -d --name own --network open \(program); docker restart own; docker stop own
+            docker service scale -d plain=2; docker service update -q --env-add A=1 plain
             """)
         #expect(try await !node.hasBeenKind("more"))
         let hosts = #"{"Name": "c", "TaskTemplate": {"ContainerSpec": {"Image": "busybox", "Hosts": ["10.9.9.2 first second"]}}}"#
@@ -198,10 +199,21 @@ struct NodesFaithfulTests {
             ("docker service create -q --name a --label tier=1 -e 'T={{.Service.Labels.tier}}' \(program)", "a template"),
             ("docker service create -q --name b --secret source=x,uid=app \(program)", "numeric owner"),
             ("curl -sf --unix-socket /run/docker.sock --json '\(hosts)' engine/services/create", "second name"),
+            ("docker service update -d --constraint-add node.role==manager --publish-add 8080:80 plain", "keeps it as it is"),
+            (
+                "docker service create -q --name d --mount src=two,dst=/b --mount src=one,dst=/a \(program); "
+                    + "docker service update -d d", "order of mounts"
+            ),
+            ("docker service create -d --name e --mode global-job --restart-condition none busybox false", "not repeated"),
+            ("docker service create -d --name f --generic-resource gpu=0 \(program)", "zero units"),
         ] {
+            #expect(try await !node.hasBeenKind(text), "\(text)")
             try await node.sh(command)
             try await eventually("\(text) is noted") { try await node.hasBeenKind(text) }
         }
+        try await node.configureEngine(#"."live-restore" = true"#)
+        try await node.sh("systemctl restart docker")
+        try await eventually("live-restore is noted") { try await node.hasBeenKind("live-restore") }
     }
 
     @Test(arguments: Orchestrator.swarmdOnly)

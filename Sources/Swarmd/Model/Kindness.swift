@@ -16,6 +16,11 @@ public enum Kindness: Sendable, CustomStringConvertible {
     case lenientFile
     case forgottenTask
     case globalJobOnLaterNode
+    case globalJobWithoutRepetition
+    case updateKeepsTask
+    case updateReplacesTask
+    case zeroGenericUnits
+    case liveRestore
 
     public var description: String { "more forgiving than Docker: \(comparison)" }
 
@@ -44,6 +49,15 @@ public enum Kindness: Sendable, CustomStringConvertible {
         case .forgottenTask:
             "a pending task started although its service had changed meanwhile. Docker's scheduler forgets such a task"
         case .globalJobOnLaterNode: "a finished global job ran on a node that became suitable later. Docker does not run it there"
+        case .globalJobWithoutRepetition:
+            "a failed task of a global job was not repeated. Docker repeats it, whatever the restart policy says"
+        case .updateKeepsTask:
+            "an update kept a task because nothing that matters had changed. Docker replaces it, even for another order of mounts"
+        case .updateReplacesTask:
+            "an update of the placement together with ports or platforms replaced a task. Docker keeps it as it is"
+        case .zeroGenericUnits:
+            "a task that reserves zero units of a generic resource got a node without one. Docker leaves it pending"
+        case .liveRestore: "an engine with live-restore was part of a swarm. Docker refuses that"
         }
     }
 }

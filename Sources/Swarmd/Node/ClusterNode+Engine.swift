@@ -14,7 +14,9 @@ extension ClusterNode {
         } else if !isRunning, let node = state.node, node.runningManager != nil, node.record.membership.managers.count > 1 {
             logger.notice("\(Kindness.managerWithoutEngine)")
         }
-        if isRunning { await resumeAfterEngine() }
+        guard isRunning else { return }
+        await resumeAfterEngine()
+        if state.node != nil, !state.isFaithful { logLiveRestore() }
     }
 
     /// Reacts to the end of the engine's events, which comes before the engine stops its containers.
@@ -43,8 +45,14 @@ extension ClusterNode {
     /// - Throws: Docker's refusal if the engine's options do not permit a swarm.
     func requireCompatibleEngine() throws {
         let options = EngineOptions.ofThisHost()
-        guard let reason = options.incompatibility(inFaithfulSwarm: EngineOptions.asksForFaithfulSwarm) else { return }
+        guard let reason = options.incompatibility(inFaithfulSwarm: EngineOptions.asksForFaithfulSwarm) else {
+            return logLiveRestore()
+        }
         throw APIError(500, reason)
+    }
+
+    private func logLiveRestore() {
+        if EngineOptions.ofThisHost().hasLiveRestore { logger.notice("\(Kindness.liveRestore)") }
     }
 
     private func enterStoppedState() async {

@@ -47,9 +47,12 @@ public struct Orchestrator {
 
     public mutating func put(_ service: Service) {
         guard services[service.id] != service else { return }
-        services[service.id] = service
+        let old = services.updateValue(service, forKey: service.id)
         addresses.put(service)
         pendingServices.insert(service.id)
+        if let old, old.specVersion != service.specVersion {
+            kindnesses.formUnion(plan(of: service, now: service.updatedAt).kindnessesOfUpdate)
+        }
     }
 
     /// Add a network before the objects that use it.
@@ -192,9 +195,7 @@ public struct Orchestrator {
             mayRetryScheduling = true
         }
         if service.allocationError == nil { unallocated.remove(id) } else { unallocated.insert(id) }
-        var plan = Plan(
-            service, tasks: (tasksByService[id] ?? []).compactMap { tasks[$0] }, nodes: nodes, now: now, makeID: makeID)
-        plan.isFaithful = isFaithful
+        var plan = plan(of: service, now: now)
         plan.reconcile(history: history)
         kindnesses.formUnion(plan.kindnesses)
         wakeTimes[id] = plan.wakeTime
@@ -203,6 +204,13 @@ public struct Orchestrator {
         // A rollback changes the spec, so the service needs another round.
         let isRolledBack = services[id].map { $0.specVersion != service.specVersion } ?? false
         return isRolledBack ? changes + reconcile(id, now: now) : changes
+    }
+
+    private func plan(of service: Service, now: Timestamp) -> Plan {
+        let own = (tasksByService[service.id] ?? []).compactMap { tasks[$0] }
+        var plan = Plan(service, tasks: own, nodes: nodes, now: now, makeID: makeID)
+        plan.isFaithful = isFaithful
+        return plan
     }
 
     private mutating func apply(_ change: Change) {
@@ -270,6 +278,7 @@ public struct Orchestrator {
         do throws(AddressAllocator.Failure) {
             let (attached, peers) = try addresses.attach(task)
             if forgotten.contains(task.id) { kindnesses.insert(.forgottenTask) }
+            if scheduler.lacksUnreservedResource(of: task) { kindnesses.insert(.zeroGenericUnits) }
             record(attached)
             changes += peers.map(Change.peer)
             changes.append(.update(attached))

@@ -43,6 +43,7 @@ struct FaithfulnessTests {
         harness.orchestrator.isFaithful = isFaithful
         for task in Array(harness.tasks.values) { harness.report(task.id, task.nodeID == "a" ? .failed : .complete) }
         #expect(harness.tasks.values.compactMap(\.nodeID).sorted() == (isFaithful ? ["a", "a", "b"] : ["a", "b"]))
+        #expect(harness.orchestrator.kindnesses == (isFaithful ? [] : [.globalJobWithoutRepetition]))
     }
 
     @Test(arguments: [true, false])
@@ -65,6 +66,35 @@ struct FaithfulnessTests {
             $0.endpoint = EndpointSpec(ports: [PortConfig(target: 80, published: 8080, publishMode: "host")])
         }
         #expect(harness.tasks[first.id]?.desiredState == (isFaithful ? .running : .shutdown))
+        #expect(harness.orchestrator.kindnesses == (isFaithful ? [] : [.updateReplacesTask]))
+    }
+
+    @Test(arguments: [true, false])
+    func `an empty object in an update replaces the tasks`(isFaithful: Bool) throws {
+        var (harness, first) = try settled(Fixture.service("web"), isFaithful: isFaithful)
+        harness.update { $0.taskTemplate.resources = .init() }
+        #expect(harness.tasks[first.id]?.desiredState == (isFaithful ? .shutdown : .running))
+        #expect(harness.orchestrator.kindnesses == (isFaithful ? [] : [.updateKeepsTask]))
+    }
+
+    @Test func `updates that Docker treats alike leave no trace`() throws {
+        var (harness, _) = try settled(Fixture.service("web"), isFaithful: false)
+        harness.update { $0.mode = Fixture.replicated(2) }
+        harness.update { $0.taskTemplate.placement = Placement(constraints: ["node.role==worker"]) }
+        harness.update { $0.taskTemplate.forceUpdate = 1 }
+        #expect(harness.orchestrator.kindnesses.isEmpty)
+    }
+
+    @Test(arguments: [true, false], [0, 1] as [Int64])
+    func `zero units of a generic resource need a free one`(isFaithful: Bool, free: Int64) {
+        func gpus(_ count: Int64) -> [GenericResource] { [GenericResource(discrete: .init(kind: "gpu", value: count))] }
+        let template = TaskSpec(resources: .init(reservations: .init(generic: gpus(0))))
+        var harness = Harness(Fixture.service("web", Fixture.replicated(1), template), nodes: [])
+        harness.orchestrator.isFaithful = isFaithful
+        harness.orchestrator.put(Fixture.node("a", generic: gpus(free)))
+        harness.decide()
+        #expect(harness.wanted().map(\.nodeID) == [isFaithful && free == 0 ? nil : "a"])
+        #expect(harness.orchestrator.kindnesses == (!isFaithful && free == 0 ? [.zeroGenericUnits] : []))
     }
 
     @Test(arguments: [true, false])

@@ -19,7 +19,7 @@ public struct Kindnesses: Sendable, Equatable {
             for machine in running {
                 group.addTask {
                     let result = try? await lab.fleet.run(script, on: machine.name, input: nil, timeout: timeout) { _, _ in }
-                    return (result?.text.nonEmptyLines ?? []).prefix(20).map { String($0.prefix(300)).printableLine }
+                    return (result?.text.nonEmptyLines ?? []).prefix(50).map { String($0.prefix(300)).printableLine }
                 }
             }
             return await group.reduce(into: []) { $0.formUnion($1) }

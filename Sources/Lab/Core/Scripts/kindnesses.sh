@@ -3,4 +3,4 @@
 {
     sudo journalctl --merge --quiet --unit=swarmd.service --output=cat
     sudo nft list table inet swarmd 2>/dev/null | grep 'counter packets [1-9]'
-} | sed -n 's/.*more forgiving than Docker: \([^"]*\).*/\1/p' | sort -u | head -n 20
+} | sed -n 's/.*more forgiving than Docker: \([^"]*\).*/\1/p' | sort -u | head -n 50

@@ -34,7 +34,7 @@ package struct EngineOptions: Sendable {
     package let nameservers: [String]
     let remapsUsers: Bool
     /// True if containers go on while the engine is stopped.
-    let hasLiveRestore: Bool
+    package let hasLiveRestore: Bool
     /// The folder with the engine's images and containers.
     package let dataRoot: String
     /// True if the engine has the label with which `machine create --faithful` asks for faithful swarms.

@@ -66,7 +66,11 @@ extension Plan {
                     continue
                 }
                 advance(task.id, .shutdown)
-                guard newer.isEmpty, hasEnded || mayMove, mayRestart(task) else { continue }
+                guard newer.isEmpty, hasEnded || mayMove else { continue }
+                guard mayRestart(task) else {
+                    if !isFaithful, service.mode == .globalJob { kindnesses.insert(.globalJobWithoutRepetition) }
+                    continue
+                }
                 // A global service gets its task again when the node accepts one.
                 if !isJob, case .node(let id) = slot, nodes[id]?.isPaused == true { continue }
                 // Docker also delays the replacement of a task whose node is lost.

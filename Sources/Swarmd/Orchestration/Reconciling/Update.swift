@@ -57,6 +57,18 @@ extension Plan {
         return old == new
     }
 
+    /// The cases in which Docker would decide otherwise whether the spec replaces a task.
+    var kindnessesOfUpdate: Set<Kindness> {
+        guard !isFaithful, !isJob else { return [] }
+        var docker = self
+        docker.isFaithful = true
+        return Set(
+            tasks.values.filter(isWanted).compactMap { task in
+                let isKept = isUpToDate(task)
+                return isKept == docker.isUpToDate(task) ? nil : isKept ? .updateKeepsTask : .updateReplacesTask
+            })
+    }
+
     /// Returns true if only the placement differs, and its constraints allow the task's node. Docker then overlooks other ports
     /// and platforms.
     private func staysAfterChangeOfPlacement(_ task: TaskRecord) -> Bool {

@@ -115,6 +115,14 @@ public struct Scheduler: Sendable {
         return .assigned(task)
     }
 
+    /// Returns true if a task reserves zero units of a generic resource, and its node has no free one.
+    func lacksUnreservedResource(of task: TaskRecord) -> Bool {
+        Resources(reservedBy: task.spec).generic.contains { kind, wanted in
+            guard wanted.total == 0, let index = task.nodeID.flatMap({ indices[$0] }) else { return false }
+            return nodes[index].free.generic[kind]?.total ?? 0 <= 0
+        }
+    }
+
     private mutating func assign(
         _ task: inout TaskRecord, to index: Int, _ requirements: TaskRequirements, message: String, _ now: Timestamp
     ) {

@@ -120,6 +120,37 @@ struct NodesFaithfulTests {
         try await node.sh(Self.stack)
     }
 
+    @Test(arguments: Orchestrator.underTest)
+    func `a restart of the engine removes the containers of tasks, and a power failure keeps them`(_ orchestrator: Orchestrator)
+        async throws
+    {
+        let cluster = try await Cluster(orchestrator, managers: 1, isFaithful: true)
+        let node = cluster[1]
+        func expectRemains(_ count: Int, ofTasks tasks: Int, at location: SourceLocation = #_sourceLocation) async throws {
+            let counts = """
+                docker service ps -q s | wc -l; docker ps -q | wc -l
+                docker ps -aq | wc -l; docker service logs --raw s | grep -c up
+                """
+            try await eventually("\(count) containers of \(tasks) tasks remain", within: .seconds(60), at: location) {
+                try await node.attempt(counts).text == "\(tasks)\n1\n\(count)\n\(count)\n"
+            }
+        }
+        try await node.sh(
+            """
+            docker service create -q --name s --restart-delay 0s --stop-signal KILL --mount dst=/data busybox sh -c 'echo up; sleep 1d'
+            docker kill $(docker ps -q)
+            """)
+        try await expectRemains(2, ofTasks: 2)
+        try await cluster.powerOff([node])
+        try await cluster.powerOn([node])
+        try await expectRemains(3, ofTasks: 3)
+        try await node.sh("systemctl restart docker")
+        try await expectRemains(1, ofTasks: 4)
+        // Docker may close its store of volumes before the last task has stopped.
+        try await eventually("the volumes are gone") { try await ["1", "2"].contains(node.sh("docker volume ls -q | wc -l")) }
+        #expect(try await node.sh("docker service ps --no-trunc --format '{{.Error}}' s").contains("No such container: s.1."))
+    }
+
     @Test(arguments: Orchestrator.underTest, ["systemctl stop docker docker.socket", "docker swarm leave --force"])
     func `two of three managers take the quorum with them`(_ orchestrator: Orchestrator, command: String) async throws {
         let cluster = try await Cluster(orchestrator, managers: 3, isFaithful: true)

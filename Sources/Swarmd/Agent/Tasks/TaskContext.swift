@@ -14,6 +14,8 @@ struct TaskContext: Sendable {
     var networks: any DataPlane
     var localNetworks: LocalNetworks
     var isFaithful: @Sendable () async -> Bool
+    /// Receives the container of a task that the engine's shutdown has ended, in a faithful swarm.
+    var removeAfterShutdown: @Sendable (_ container: String) async -> Void
     /// Returns the engine's version, such as `26.1.5`.
     var engineVersion: @Sendable () async -> String?
     /// The time between the end of new connections to a task and its stop, so that other nodes notice.

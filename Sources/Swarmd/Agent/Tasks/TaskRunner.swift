@@ -332,8 +332,10 @@ extension TaskRunner {
         if let exit {
             // Other tasks are replaced after any exit, and need not wait for the engine's return.
             let endsWithSuccess = task.jobIteration != nil || task.spec.restartPolicy?.condition == "on-failure"
-            let isFaithful = await context.isFaithful()
-            if exit.code == 0, endsWithSuccess || isFaithful, try await context.engine.hasStoppedForShutdown(container) {
+            if await context.isFaithful(), try await context.engine.hasStoppedForShutdown(container) {
+                stateMachine.handle(.failed("No such container: \(task.name)"))
+                await context.removeAfterShutdown(container)
+            } else if exit.code == 0, endsWithSuccess, try await context.engine.hasStoppedForShutdown(container) {
                 stateMachine.handle(.failed("task: stopped because the engine was shut down"))
             } else {
                 stateMachine.handle(.exited(container: container, code: exit.code, cause: exit.cause))

@@ -23,6 +23,20 @@ extension Worker {
         )
     }
 
+    /// Removes a container that the engine's shutdown has stopped, and those of all tasks that had ended before.
+    ///
+    /// Docker removes them, with their logs and anonymous volumes, while it shuts down. Its API is closed by then, so the worker that
+    /// begins with the next engine catches up. A container that stays here goes with its task.
+    func removeAfterShutdown(_ container: String) {
+        let ended = hasClearedHistory ? [] : entries.values.map(\.task.status).filter(\.state.isTerminal)
+        hasClearedHistory = true
+        Task { [engine] in
+            for id in [container] + ended.compactMap(\.container?.id) {
+                if (try? await engine.hasStoppedForShutdown(id)) == true { try? await engine.remove(id) }
+            }
+        }
+    }
+
     // MARK: Networks whose tasks are stopping
 
     /// The networks in which this node has tasks that have yet to go. Docker lists them until then, even if they were removed.

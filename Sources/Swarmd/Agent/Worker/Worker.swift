@@ -64,6 +64,8 @@ public actor Worker {
     var isFaithful: Bool
     /// True if the node is paused or drained.
     var isUnavailable = false
+    /// True once the containers of the tasks that ended before the engine's shutdown are being removed.
+    var hasClearedHistory = false
     /// The networks that this node has left, as long as it has tasks in them.
     var formerNetworks: [String: NetworkResource] = [:]
     /// The node of a leader that has fallen silent, and the task that ends this suspicion.
@@ -283,6 +285,7 @@ public actor Worker {
             engine: engine, images: images, files: files, node: { [weak self] in await self?.facts() ?? Self.unknown },
             data: { [weak self] task in try await self?.data(of: task) }, networks: networks, localNetworks: localNetworks,
             isFaithful: { [weak self] in await self?.isFaithful ?? false },
+            removeAfterShutdown: { [weak self] in await self?.removeAfterShutdown($0) },
             engineVersion: { [describe] in await describe().engine?.version }, drainTime: configuration.drainTime,
             report: { [weak self] id, status in await self?.record(id, status) }, now: now, retryDelay: configuration.retryDelay,
             logger: logger)

@@ -93,6 +93,16 @@ def test_a_failed_test_fails_the_run_and_is_not_repeated(checkout: Checkout) -> 
     assert (checkout.root / "prepared").read_text() == "once\n"
 
 
+@pytest.mark.parametrize("shell", [None, "/usr/bin/fish"])
+def test_tests_get_bash_whatever_the_shell_of_the_caller(checkout: Checkout, monkeypatch: pytest.MonkeyPatch, shell: str | None) -> None:
+    monkeypatch.delenv("SHELL", raising=False)
+    if shell:
+        monkeypatch.setenv("SHELL", shell)
+    checkout.define(one="commands = { shell = 'printenv SHELL >shell' }")
+    checkout.run("--all")
+    assert (checkout.root / "shell").read_text() == "/bin/bash\n"
+
+
 def test_an_unstable_test_is_repeated_once_with_the_same_seed(checkout: Checkout) -> None:
     checkout.define(one=f"commands = {{ flaky = '{FAILS_ONCE}' }}\nunstable = {{ flaky = 'the reason' }}")
     assert "UNSTABLE one: flaky passed only when it was repeated: the reason" in checkout.run("--all", "--seed", "7")

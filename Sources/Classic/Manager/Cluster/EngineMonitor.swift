@@ -19,6 +19,10 @@ struct EngineMonitor: Sendable {
                 try await follow()
             } catch is EngineConnection.Unreachable {
                 // The connection has recorded it.
+            } catch is DecodingError {
+                let advice = "Check that the address and port are those of the engine's API."
+                await engine.cluster.recordFailure(
+                    engine.address, "\(engine.address) does not answer like a Docker Engine. \(advice)")
             } catch {
                 await engine.cluster.recordFailure(engine.address, "\(error)")
             }

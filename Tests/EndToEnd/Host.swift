@@ -26,7 +26,11 @@ struct Host: Sendable, Equatable {
         var command = Command("on", [name, "sh", "-c", "docker() { /usr/bin/docker \"$@\"; }\n\(line)"])
         command.input = input.map { Data($0.utf8) }
         command.timeout = .seconds(60)
-        return try await command.run()
+        do {
+            return try await command.run()
+        } catch CommandError.timedOut(_, let time) {
+            throw CommandError.timedOut(command: "\(name): \(line)", after: time)
+        }
     }
 
     /// Runs a shell command on this host and returns its output without the final newline.

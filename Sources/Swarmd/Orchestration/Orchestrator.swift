@@ -50,7 +50,7 @@ public struct Orchestrator {
         let old = services.updateValue(service, forKey: service.id)
         addresses.put(service)
         pendingServices.insert(service.id)
-        if let old, old.specVersion != service.specVersion {
+        if !isFaithful, let old, old.specVersion != service.specVersion {
             kindnesses.formUnion(plan(of: service, now: service.updatedAt).kindnessesOfUpdate)
         }
     }

@@ -34,7 +34,9 @@ package struct SurvivalOptions: Sendable {
 
     var timeout: Duration { chosenTimeout ?? .seconds(300) }
 
-    /// Takes the settings that the command line lacks from the stack. A stack cannot name commands: it may come from a stranger.
+    /// Derives the nodes' storage from the stack, and takes the settings that the command line lacks from it.
+    ///
+    /// A stack cannot name commands: it may come from a stranger.
     mutating func complete(from stack: Stack) throws {
         storage = NodeStorage(of: [stack, former?.stack].compactMap(\.self))
         // Two swarms would start two servers on the same files.

@@ -84,7 +84,9 @@ enum Database: String, Sendable, CaseIterable {
         if let version, version < 18 { return postgres.volume }
         // Without a version in the tag, either layout may be right.
         let own = service.writablePaths.first { path in
-            guard let match = path.wholeMatch(of: #/\/var\/lib\/postgresql\/(?:data|(\d+)(?:\/docker)?)/#) else { return false }
+            guard path.hasPrefix(postgresHome),
+                let match = path.dropFirst(postgresHome.count).wholeMatch(of: #/\/(?:data|(\d+)(?:\/docker)?)/#)
+            else { return false }
             return version == nil || match.1.flatMap { Int($0) } == version
         }
         return own ?? postgresHome

@@ -1,5 +1,6 @@
 import LabCore
 import LabFile
+import MachineHost
 
 /// The writers of a trial, and their verdict.
 struct Workload: Sendable {
@@ -66,11 +67,8 @@ struct Workload: Sendable {
     }
 
     private static func repeating(_ count: () async throws -> WriteCount, for time: Duration) async throws -> WriteCount {
-        let deadline = SuspendingClock.now + time
-        while .now < deadline {
-            if let count = try? await count() { return count }
-            try await Task.sleep(for: .seconds(1))
-        }
+        if let result = try await poll(timeout: time, every: .seconds(1), count).result { return result }
+        // One slow attempt may have taken all the time.
         return try await count()
     }
 }

@@ -330,21 +330,27 @@ extension TaskRunner {
     /// Returns true if the container has ended.
     private func handleExit() async throws -> Bool {
         if let exit {
-            // Other tasks are replaced after any exit, and need not wait for the engine's return.
-            let endsWithSuccess = task.jobIteration != nil || task.spec.restartPolicy?.condition == "on-failure"
-            if await context.isFaithful(), try await context.engine.hasStoppedForShutdown(container) {
-                stateMachine.handle(.failed("No such container: \(task.name)"))
-                await context.removeAfterShutdown(container)
-            } else if exit.code == 0, endsWithSuccess, try await context.engine.hasStoppedForShutdown(container) {
-                stateMachine.handle(.failed("task: stopped because the engine was shut down"))
-            } else {
-                stateMachine.handle(.exited(container: container, code: exit.code, cause: exit.cause))
-            }
+            try await endTask(code: exit.code, cause: exit.cause)
             return true
         }
         guard isGone else { return false }
         stateMachine.handle(.failed("No such container: \(container)"))
         return true
+    }
+
+    /// Ends the task after its container's exit.
+    ///
+    /// Only the next engine can tell that a shutdown was the cause. A swarm that is not faithful waits for that answer only if the
+    /// task would otherwise never run again.
+    private func endTask(code: Int, cause: String?) async throws {
+        let isFaithful = await context.isFaithful()
+        let isFinal = code == 0 && (task.jobIteration != nil || task.spec.restartPolicy?.condition == "on-failure")
+        guard isFaithful || isFinal, try await context.engine.hasStoppedForShutdown(container) else {
+            return stateMachine.handle(.exited(container: container, code: code, cause: cause))
+        }
+        guard isFaithful else { return stateMachine.handle(.failed("task: stopped because the engine was shut down")) }
+        stateMachine.handle(.failed("No such container: \(task.name)"))
+        await context.removeAfterShutdown(container)
     }
 
     /// Stops the container because managers want the task to stop.

@@ -31,8 +31,9 @@ extension Worker {
         let ended = hasClearedHistory ? [] : entries.values.map(\.task.status).filter(\.state.isTerminal)
         hasClearedHistory = true
         Task { [engine] in
-            for id in [container] + ended.compactMap(\.container?.id) {
-                if (try? await engine.hasStoppedForShutdown(id)) == true { try? await engine.remove(id) }
+            try? await engine.remove(container)
+            for id in ended.compactMap(\.container?.id) where (try? await engine.hasStoppedForShutdown(id)) == true {
+                try? await engine.remove(id)
             }
         }
     }

@@ -59,7 +59,7 @@ extension Plan {
 
     /// The cases in which Docker would decide otherwise whether the spec replaces a task.
     var kindnessesOfUpdate: Set<Kindness> {
-        guard !isFaithful, !isJob else { return [] }
+        guard !isJob else { return [] }
         var docker = self
         docker.isFaithful = true
         return Set(

@@ -16,6 +16,7 @@ struct SimulatedSwarm {
     /// By network and node ID.
     private(set) var peers: [[String]: NetworkPeer] = [:]
     private var leader: Orchestrator
+    private let isFaithful: Bool
     /// Nodes that cannot report to the leader.
     private var isolated: Set<String> = []
     /// True if tasks never fail.
@@ -26,10 +27,11 @@ struct SimulatedSwarm {
     /// Services that have ever been updated with `start-first`, so that two tasks may run in a slot.
     private var startFirst: Set<String> = []
 
-    init(seed: UInt64) {
+    init(seed: UInt64, isFaithful: Bool = false) {
         random = SeededRandom(seed: seed)
-        let ids = Self.ids(seed)
-        leader = Orchestrator(makeID: ids)
+        self.isFaithful = isFaithful
+        leader = Orchestrator(makeID: Self.ids(seed))
+        leader.isFaithful = isFaithful
     }
 
     private static func ids(_ seed: UInt64) -> () -> String {
@@ -119,6 +121,7 @@ struct SimulatedSwarm {
     mutating func changeLeader() {
         serial += 1
         leader = Orchestrator(makeID: Self.ids(UInt64(serial) << 20 ^ random.next()))
+        leader.isFaithful = isFaithful
         for network in networks.values.sorted(by: { $0.id < $1.id }) { leader.put(network) }
         for node in nodes.values.sorted(by: { $0.id < $1.id }) { leader.put(node) }
         for service in services.values.sorted(by: { $0.id < $1.id }) { leader.put(service) }
@@ -224,7 +227,8 @@ struct SimulatedSwarm {
         for task in tasks.values {
             let slot = "\(task.serviceID)/\(task.slot.map(String.init) ?? task.nodeID ?? "")"
             if task.desiredState == .running { wanted[slot, default: 0] += 1 }
-            if task.desiredState > .complete, task.status.state.isTerminal { ended[slot, default: 0] += 1 }
+            let keepsAllTasks = isFaithful && services[task.serviceID]?.spec.mode?.replicatedJob != nil
+            if task.desiredState > .complete, task.status.state.isTerminal, !keepsAllTasks { ended[slot, default: 0] += 1 }
         }
         for (slot, count) in wanted {
             let service = String(slot.prefix { $0 != "/" })
@@ -234,14 +238,23 @@ struct SimulatedSwarm {
         for (slot, count) in ended where count > 6 { violations.append("\(count) ended tasks remain in slot \(slot)") }
     }
 
-    /// The tasks that should still run on a node that is down or drained. With `start-first`, one may wait for its replacement.
+    /// The tasks that should still run on a node that is down or drained. With `start-first`, one may wait for its replacement,
+    /// unless the swarm is faithful.
     var strandedTasks: [String] {
         tasks.values.filter { task in
             guard task.desiredState <= .complete, !task.status.state.isTerminal, let node = task.nodeID.flatMap({ nodes[$0] })
             else { return false }
-            let startsFirst = services[task.serviceID]?.spec.updateConfig?.order == "start-first"
-            return node.state == .down || (node.spec.availability == "drain" && !startsFirst)
+            let mayWait = !isFaithful && services[task.serviceID]?.spec.updateConfig?.order == "start-first"
+            return node.state == .down || (node.spec.availability == "drain" && !mayWait)
         }.map(\.id).sorted()
+    }
+
+    /// True if a task found no node, and its service has changed since. Only Docker's next leader tries it again.
+    var hasForgottenTask: Bool {
+        tasks.values.contains { task in
+            task.nodeID == nil && task.desiredState <= .complete && task.status.error.hasPrefix(Scheduler.noSuitableNode)
+                && task.specVersion < services[task.serviceID]?.specVersion ?? 0
+        }
     }
 
     /// Differences to the desired state. They must disappear once failures stop.

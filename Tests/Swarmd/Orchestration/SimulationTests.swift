@@ -9,12 +9,16 @@ import Testing
 /// SEEDS=5000` runs many.
 @Suite(.serialized) struct SimulationTests {
     @Test func `the swarm reaches its desired state after random events`() {
-        Seeds(40, of: "services").run(Self.simulate)
+        Seeds(40, of: "services").run { Self.simulate($0, isFaithful: false) }
     }
 
-    private static func simulate(_ seed: UInt64) {
+    @Test func `a faithful swarm reaches its desired state after random events`() {
+        Seeds(20, of: "services of a faithful swarm").run { Self.simulate($0, isFaithful: true) }
+    }
+
+    private static func simulate(_ seed: UInt64, isFaithful: Bool) {
         let hint = Seeds.hint(for: seed)
-        var swarm = SimulatedSwarm(seed: seed)
+        var swarm = SimulatedSwarm(seed: seed, isFaithful: isFaithful)
         var random = SeededRandom(seed: seed &* 31)
         for count in 0..<Int.random(in: 2...5, using: &random) {
             swarm.addNode(labels: ["zone": count % 2 == 0 ? "east" : "west"])
@@ -33,6 +37,10 @@ import Testing
         for id in swarm.nodes.keys { swarm.change(id) { $0.spec.availability = "active" } }
         if swarm.nodes.isEmpty { swarm.addNode(labels: ["zone": "east"]) }
         for _ in 0..<400 where !swarm.deviations.isEmpty { swarm.step(.seconds(2)) }
+        if isFaithful, swarm.hasForgottenTask {
+            swarm.changeLeader()
+            for _ in 0..<400 where !swarm.deviations.isEmpty { swarm.step(.seconds(2)) }
+        }
         #expect(swarm.violations == [], "\(hint)")
         #expect(swarm.deviations == [], "\(hint)")
         #expect(swarm.unusedPeers == [], "\(hint)")

@@ -112,6 +112,38 @@ import Testing
         #expect(harness.service.updateStatus?.state == "rollback_completed")
     }
 
+    @Test func `a rollback keeps the old task even if the new one has just started`() throws {
+        var harness = Self.harness(1, update: Self.startFirst())
+        let old = harness.wanted().map(\.id)
+        harness.wait(.seconds(1))
+        harness.update { $0.taskTemplate.container?.hostname = "bad" }
+        var new = try #require(harness.wanted().first { $0.specVersion == 2 })
+        new.enter(.running, now: harness.now, message: "started")
+        harness.orchestrator.put(new, now: harness.now)
+        harness.rollBack()
+        #expect(harness.wanted().map(\.id) == old)
+    }
+
+    @Test func `a new task leaves a drained node at once while the old one still runs`() throws {
+        var harness = Self.harness(1, update: Self.startFirst())
+        harness.wait(.seconds(1))
+        harness.update { $0.taskTemplate.container?.hostname = "new" }
+        var new = try #require(harness.wanted().first { $0.specVersion == 2 })
+        new.enter(.running, now: harness.now, message: "started")
+        harness.orchestrator.put(new, now: harness.now)
+        harness.orchestrator.put(Fixture.node(try #require(new.nodeID), availability: .drain))
+        harness.decide()
+        #expect(harness.tasks[new.id]?.desiredState == .shutdown)
+    }
+
+    @Test func `a rollback begins with the failure, not with the next event`() throws {
+        var harness = Self.harness(2, update: UpdateConfig(parallelism: 0, failureAction: "rollback", monitor: 5_000_000_000))
+        harness.update { $0.taskTemplate.container?.hostname = "bad" }
+        harness.settle()
+        harness.report(try #require(harness.wanted().first).id, .failed)
+        #expect(harness.wanted().contains { $0.spec.container?.hostname == nil })
+    }
+
     @Test func `an update that fails beside the old tasks never stops them`() throws {
         var harness = Self.harness(2, update: Self.startFirst("rollback"))
         let old = harness.wanted().map(\.id)

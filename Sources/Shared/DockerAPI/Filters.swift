@@ -52,12 +52,20 @@ public struct Filters: Sendable, Equatable {
         self[name].isEmpty || self[name].contains { value.hasPrefix($0) }
     }
 
-    /// Returns true if all requested labels match: `key`, or `key=value`.
+    /// Returns true if all requested labels match: `key`, or `key=value`. As for the objects of a swarm, `key=` matches any value.
     public func matchesLabels(_ name: String, _ labels: [String: String]) -> Bool {
-        self[name].allSatisfy { wanted in
-            let sides = wanted.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            guard let value = labels[String(sides[0])] else { return false }
-            return sides.count == 1 || sides[1].isEmpty || sides[1] == value
+        requestedLabels(name).allSatisfy { key, wanted in labels[key].map { wanted?.isEmpty != false || wanted == $0 } ?? false }
+    }
+
+    /// Returns true if all requested labels match. As for containers, networks and events, `key=` matches only an empty value.
+    public func matchesLabelsExactly(_ name: String, _ labels: [String: String]) -> Bool {
+        requestedLabels(name).allSatisfy { key, wanted in labels[key].map { wanted == nil || wanted == $0 } ?? false }
+    }
+
+    private func requestedLabels(_ name: String) -> [(key: String, value: String?)] {
+        self[name].map { text in
+            let sides = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+            return (sides[0], sides.dropFirst().first)
         }
     }
 }

@@ -119,7 +119,7 @@ struct NetworkCallTests {
             (#"{"driver":["overlay"]}"#, ["front", "open"]), (#"{"driver":["bridge"]}"#, []), (#"{"scope":["local"]}"#, []),
             (#"{"label":["tier"]}"#, ["front"]), (#"{"label":["tier=b"]}"#, []), (#"{"type":["builtin"]}"#, []),
             (#"{"type":["custom"]}"#, ["front", "open"]), (#"{"dangling":["true"]}"#, ["front", "open"]),
-            (#"{"dangling":["false"]}"#, []),
+            (#"{"dangling":["false"]}"#, []), (#"{"label":["tier="]}"#, []),
         ] as [(String, [String])])
     func `filters also apply to overlay networks`(_ filters: String, _ expected: [String]) async throws {
         let result = try await Self.ask("GET", "/networks?filters=\(filters)")

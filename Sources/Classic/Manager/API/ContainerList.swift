@@ -44,7 +44,7 @@ struct ContainerList {
         }
         let name = container.identity.names.first.map { String($0.drop { $0 == "/" }) } ?? ""
         return filters.matches("name", name) && filters.matches("id", container.id)
-            && filters.matchesLabels("label", container.inspection.labels) && filters.matches("status", state.name)
+            && filters.matchesLabelsExactly("label", container.inspection.labels) && filters.matches("status", state.name)
             && filters.matches("node", engine.name) && filters.matchesExactly("health", state.health)
             && filters.matchesExactly("is-task", container.inspection.labels["com.docker.swarm.task"] == nil ? "false" : "true")
             && filters.matches("volume") { value in

@@ -19,7 +19,7 @@ struct EventFilter {
         if let since, event.time < since { return false }
         if let until, until < event.time { return false }
         guard filters.matchesExactly("scope", "swarm"), filters.matchesExactly("type", event.kind) else { return false }
-        guard filters.matchesExactly("event", event.action), filters.matchesLabels("label", event.attributes) else {
+        guard filters.matchesExactly("event", event.action), filters.matchesLabelsExactly("label", event.attributes) else {
             return false
         }
         // Like the engine, filter by ID or name across all kinds of objects.

@@ -16,7 +16,7 @@ struct NetworkFilter {
         matches("name", network.name) && matches("id", network.id)
             && filters.matchesExactly("driver", network.driver)
             && filters.matchesExactly("scope", network.scope)
-            && filters.matchesLabels("label", network.labels ?? [:])
+            && filters.matchesLabelsExactly("label", network.labels ?? [:])
             // Built-in networks belong to the engine.
             && filters.matchesExactly("type", "custom")
             && matchesDangling(network)
@@ -76,8 +76,8 @@ struct NetworkPruneFilter {
 
     func includes(_ network: NetworkResource) -> Bool {
         let labels = network.labels ?? [:]
-        return filters.matchesLabels("label", labels)
-            && (filters["label!"].isEmpty || !filters.matchesLabels("label!", labels))
+        return filters.matchesLabelsExactly("label", labels)
+            && (filters["label!"].isEmpty || !filters.matchesLabelsExactly("label!", labels))
             && before.map { network.created ?? $0 < $0 } ?? true
     }
 

@@ -28,8 +28,7 @@ enum TaskContainers {
             let requested = await backend.nameservers(of: id, behind: server)
         {
             container["HostConfig"]?["Dns"] = .array(requested.map(JSONValue.string))
-            let derived = container["NetworkSettings"]?["Networks"]?.members.map { EndpointDraft($0.value).derivedMAC } ?? []
-            if derived.contains(container["Config"]?["MacAddress"]?.string) { container["Config"]?["MacAddress"] = nil }
+            if hasDerivedMAC(container) { container["Config"]?["MacAddress"] = nil }
             return .json(container, insteadOf: response.body)
         }
         guard let task = labels?[TaskLabels.taskID]?.string else { return unchanged }
@@ -43,6 +42,17 @@ enum TaskContainers {
             container["HostConfig"] = host
         }
         return .json(container, insteadOf: response.body)
+    }
+
+    /// Returns true if swarmd has chosen the MAC address in a container's `Config`.
+    ///
+    /// The engine copies it from the first network once, and keeps it when the container gets another address there.
+    private static func hasDerivedMAC(_ container: JSONValue) -> Bool {
+        let (mac, first) = (container["Config"]?["MacAddress"]?.string, container["HostConfig"]?["NetworkMode"]?.string)
+        return (container["NetworkSettings"]?["Networks"]?.members ?? []).contains { name, endpoint in
+            guard let derived = EndpointDraft(endpoint).derivedMAC else { return false }
+            return derived == mac || name == first && derived == endpoint["MacAddress"]?.string
+        }
     }
 
     /// Explains why the engine cannot start a task's container again.

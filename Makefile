@@ -185,8 +185,9 @@ test-system-images: test-build
 # Before the first release, the last published state whose swarms have an older version.
 PREVIOUS ?= $(or $(shell git describe --tags --abbrev=0 HEAD^ 2>/dev/null),19af1a04)
 
-test-previous: test-build
-	scripts/build/previous-release $(PREVIOUS) '$(SWIFT_FLAGS)'
+test-previous: test-build archives
+	scripts/build/previous-release $(PREVIOUS) '$(SWIFT_FLAGS)' '$(RELEASE_FLAGS)'
+	@[ -e .build-previous/images/node/root/usr/lib/swarmlab/container-init ] || $(MAKE) --no-print-directory test-optimized
 
 # --- Searches, which take as long as they are told to. ---
 

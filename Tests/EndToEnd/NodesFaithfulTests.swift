@@ -40,6 +40,53 @@ struct NodesFaithfulTests {
         #expect(try await cluster[2].sh("docker ps -q") == "")
     }
 
+    /// Leaves a swarm without a leader: its only manager is locked. Each node has a stopped container in an overlay network.
+    private func lockManager(_ cluster: Cluster) async throws -> String {
+        try await cluster[1].sh("docker network create -d overlay --attachable open; docker swarm update --autolock")
+        for host in cluster.hosts {
+            try await host.sh("docker run -d --name own --stop-signal KILL --network open busybox sleep 1d && docker stop own")
+        }
+        let key = try await cluster[1].sh("docker swarm unlock-key -q")
+        try await cluster[1].sh("systemctl restart docker")
+        try await eventually("the manager is locked") { try await cluster[1].sh("docker info").contains("Swarm: locked") }
+        return key
+    }
+
+    @Test(arguments: Orchestrator.underTest)
+    func `without a leader, no container starts in a swarm network`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1, isFaithful: true)
+        let (manager, worker) = (cluster[1], cluster[2])
+        let key = try await lockManager(cluster)
+        #expect(
+            try await manager.attempt("docker start own").errorText.contains("invalid cluster node while attaching to network"))
+        expect(
+            try await worker.attempt("docker restart own 2>&1").text.trimmingCharacters(in: .newlines),
+            matches: "Error response from daemon: Cannot restart container own: Could not attach to network [a-z0-9]{25}: "
+                + "context deadline exceeded")
+        for host in cluster.hosts { #expect(try await host.sh("docker ps -q; docker run --rm busybox echo local") == "local") }
+
+        try await manager.sh("echo \(key) | docker swarm unlock")
+        for host in cluster.hosts {
+            try await eventually("the container starts") { try await host.attempt("docker start own").succeeded }
+        }
+        try await worker.sh("docker stop own")
+        try await cluster.powerOff([worker])
+        try await eventually("the worker is removed") { try await manager.attempt("docker node rm --force node-2").succeeded }
+        try await cluster.powerOn([worker])
+        #expect(try await !worker.attempt("docker start own").succeeded)
+    }
+
+    @Test(arguments: Orchestrator.swarmdOnly)
+    func `a forgiving swarm starts containers without a leader, and notes it`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
+        _ = try await lockManager(cluster)
+        for host in cluster.hosts {
+            #expect(try await !host.hasBeenKind("no leader"))
+            try await host.sh("docker start own")
+            #expect(try await host.hasBeenKind("no leader"))
+        }
+    }
+
     @Test(arguments: Orchestrator.underTest)
     func `specs and filters that Docker does not understand are not understood`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 1, isFaithful: true)

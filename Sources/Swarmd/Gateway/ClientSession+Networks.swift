@@ -68,17 +68,18 @@ extension ClientSession {
         of name: String, _ head: ByteBuffer, _ request: RequestHead, _ target: RequestTarget, _ engine: inout HTTPConnection?
     ) async throws -> Bool {
         let availability = await service.backend.availability()
-        guard availability.hasPrefix("active"), request.body.isFinished else {
+        guard Self.hasSwarmNetworks(availability), request.body.isFinished else {
             return try await forward(head, request, .engine, &engine)
         }
         do {
             let networks = containerNetworks(for: target, availability)
-            var owner: String?
-            if let container = try? await networks.inspect(name).container {
-                owner = await networks.service(of: container)
-                if owner == nil { try await networks.rejoin(container) { service.logger.notice("\($0)") } }
+            let container = try? await networks.inspect(name).container
+            let owner: String? = if let container { await networks.service(of: container) } else { nil }
+            let standalone = owner == nil ? container : nil
+            if let standalone, availability.hasPrefix("active") {
+                try await networks.rejoin(standalone) { service.logger.notice("\($0)") }
             }
-            let attached = try await checkStart(of: name, target)
+            let attached = try await checkStart(of: name, standalone, networks, isActive: availability.hasPrefix("active"))
             if owner != nil || attached != nil {
                 let response = try await service.engine.forward(head, body: nil, within: .hours(24))
                 if let attached { await service.backend.started(attached) }
@@ -94,16 +95,28 @@ extension ClientSession {
 
     /// Asks the node whether a container may start. A refused restart still stops the container, as in Docker.
     ///
-    /// - Returns: The container's ID; nil if it is in no network of the swarm.
-    private func checkStart(of name: String, _ target: RequestTarget) async throws -> String? {
-        let restarts = target.path.last == "restart"
+    /// - Parameter standalone: The container, unless it is that of a task.
+    /// - Returns: The container's ID; nil if it is in no network of the swarm, or if the node is not active.
+    private func checkStart(
+        of name: String, _ standalone: ContainerNetworks.Container?, _ networks: ContainerNetworks, isActive: Bool
+    ) async throws -> String? {
+        let restarts = networks.target.path.last == "restart"
         do {
-            return try await service.backend.checkStart(of: PercentEncoding.encode(name), restarts: restarts)
-        } catch let error as APIError where restarts {
-            var stop = target
-            stop.path = target.path.dropLast() + ["stop"]
-            _ = try? await service.engine.post(stop.text, within: .hours(24))
-            throw error
+            if let standalone, restarts || standalone.state?.isRunning == false {
+                try await networks.requireLeader(for: standalone)
+            }
+            return isActive ? try await service.backend.checkStart(of: PercentEncoding.encode(name), restarts: restarts) : nil
+        } catch let error as APIError {
+            if restarts {
+                var stop = networks.target
+                stop.path = stop.path.dropLast() + ["stop"]
+                _ = try? await service.engine.post(stop.text, within: .hours(24))
+            }
+            // As the engine does after a failed start. `docker run --rm` waits for it.
+            if let standalone, standalone.host?.isRemovedAtEnd == true {
+                _ = try? await service.engine.delete("/containers/\(standalone.id)?force=1&v=1")
+            }
+            throw restarts ? APIError(error.status, "Cannot restart container \(name): \(error.message)") : error
         }
     }
 

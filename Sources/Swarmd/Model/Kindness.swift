@@ -21,6 +21,7 @@ public enum Kindness: Sendable, CustomStringConvertible {
     case updateReplacesTask
     case zeroGenericUnits
     case liveRestore
+    case containerWithoutLeader
 
     public var description: String { "more forgiving than Docker: \(comparison)" }
 
@@ -58,6 +59,8 @@ public enum Kindness: Sendable, CustomStringConvertible {
         case .zeroGenericUnits:
             "a task that reserves zero units of a generic resource got a node without one. Docker leaves it pending"
         case .liveRestore: "an engine with live-restore was part of a swarm. Docker refuses that"
+        case .containerWithoutLeader:
+            "a container started in a swarm network while its node had no leader. Docker needs a quorum and an unlocked manager"
         }
     }
 }

@@ -65,6 +65,17 @@ extension ClusterNode {
         await state.node?.agent.worker.nameservers(of: container, behind: server)
     }
 
+    public func requireLeader(toJoin network: String) async throws {
+        if state.hasSession { return }
+        guard state.isFaithful else { return logger.notice("\(Kindness.containerWithoutLeader)") }
+        if case .locked = state { throw APIError(500, "invalid cluster node while attaching to network") }
+        let end = ContinuousClock.now + .seconds(20)
+        while !state.hasSession {
+            guard .now < end else { throw APIError(500, "Could not attach to network \(network): context deadline exceeded") }
+            try await Task.sleep(for: .milliseconds(100))
+        }
+    }
+
     public func checkStart(of container: String, restarts: Bool) async throws -> String? {
         try await state.node?.agent.worker.checkStart(of: container, restarts: restarts)
     }

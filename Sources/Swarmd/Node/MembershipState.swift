@@ -73,6 +73,9 @@ extension MembershipState {
 
     var isFaithful: Bool { membership?.isFaithful == true }
 
+    /// True if the node has a session with the leader.
+    var hasSession: Bool { if case .active(let node) = self { node.isConnected } else { false } }
+
     /// Changes the node whose worker runs.
     ///
     /// - Returns: nil, without calling `change`, in the states without one.

@@ -57,12 +57,8 @@ struct ContainerInspection: Decodable, Sendable, Equatable {
 
     struct Host: Decodable, Sendable, Equatable {
         var nameservers: [String]?
-        var isRemovedAtEnd: Bool?
 
-        enum CodingKeys: String, CodingKey {
-            case nameservers = "Dns"
-            case isRemovedAtEnd = "AutoRemove"
-        }
+        enum CodingKeys: String, CodingKey { case nameservers = "Dns" }
     }
 
     struct NetworkSettings: Decodable, Sendable, Equatable {

@@ -62,14 +62,8 @@ extension Worker {
     /// - Returns: the container's ID; nil if it is in no swarm network.
     public func checkStart(of name: String, restarts: Bool = false) async throws -> String? {
         guard hasAttachments, let found = try? await engine.inspect(name), !attachments(of: found.id).isEmpty else { return nil }
-        do {
-            if found.state.pid == 0 || restarts { try checkAvailability() }
-            try await checkAddresses(of: found)
-        } catch let error as APIError {
-            // As the engine does after a failed start. `docker run --rm` waits for it.
-            if found.host?.isRemovedAtEnd == true { try? await engine.remove(found.id) }
-            throw restarts ? APIError(error.status, "Cannot restart container \(name): \(error.message)") : error
-        }
+        if found.state.pid == 0 || restarts { try checkAvailability() }
+        try await checkAddresses(of: found)
         return found.id
     }
 

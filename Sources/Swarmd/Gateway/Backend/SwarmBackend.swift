@@ -59,6 +59,11 @@ public protocol SwarmBackend: Sendable {
     func taskContainers() async -> Set<String>
     /// Returns the IDs of the networks in which the container with this ID has an address reserved.
     func attachedNetworks(of container: String) async -> Set<String>
+    /// Waits for a leader if the swarm is faithful, because Docker asks it for a container's addresses at each start.
+    ///
+    /// - Parameter network: the name or ID of the container's network, for the error.
+    /// - Throws: Docker's error if there is none.
+    func requireLeader(toJoin network: String) async throws
     /// Checks that a standalone container may start with its addresses. `started` must follow if it returns an ID.
     ///
     /// - Returns: the container's ID; nil if it is in no network of the swarm.

@@ -161,7 +161,11 @@ struct ContainerNetworks: Sendable {
 
         struct Host: Decodable {
             var nameservers: [String]?
-            enum CodingKeys: String, CodingKey { case nameservers = "Dns" }
+            var isRemovedAtEnd: Bool?
+            enum CodingKeys: String, CodingKey {
+                case nameservers = "Dns"
+                case isRemovedAtEnd = "AutoRemove"
+            }
         }
 
         var id: String
@@ -187,6 +191,16 @@ struct ContainerNetworks: Sendable {
         guard let labels = container.config?.labels, let service = labels[TaskLabels.serviceName] else { return nil }
         if TaskLabels.areOwn(names: [container.name], label: { labels[$0] }) { return service }
         return await backend.taskContainers().contains(container.id) ? service : nil
+    }
+
+    /// Checks that the swarm has a leader, if a standalone container is in one of its networks.
+    func requireLeader(for container: Container) async throws {
+        let endpoints = (container.settings?.networks ?? [:]).sorted { $0.key < $1.key }
+        for (name, endpoint) in endpoints where ContainerDraft.mayBelongToSwarm(name) {
+            guard let id = try await lookup.local(name)?.swarmID else { continue }
+            // Docker knows the ID only if the container has run in the network.
+            return try await backend.requireLeader(toJoin: endpoint?.networkID.nonEmpty == nil ? name : id)
+        }
     }
 
     /// Reserves the addresses that a standalone container lacks for its next start, because networks were removed and created

@@ -35,7 +35,7 @@ class Objects:
     departures: frozenset[tuple[str, str, str]] = frozenset()
     #: The ID of a container, and one of its networks that was removed while it was stopped.
     losses: frozenset[tuple[str, str]] = frozenset()
-    #: The IDs of the containers that were in a network when their node left the swarm.
+    #: The IDs of the containers that were in a network when their node left the swarm, or had left one before.
     stranded: frozenset[str] = frozenset()
 
     def after(self, former: "Objects") -> "Objects":
@@ -46,7 +46,7 @@ class Objects:
         absent = {node["Description"].get("Hostname") for node in self.nodes if node["Status"]["State"] == "down"}
         for role, found in self.containers:
             networks = found["NetworkSettings"]["Networks"].keys()
-            if role in absent and earlier.get(found["Id"]):
+            if role in absent and (earlier.get(found["Id"]) or any(found["Id"] == departure[0] for departure in departures)):
                 stranded.add(found["Id"])
             departures |= {(found["Id"], found["State"]["StartedAt"], name) for name in earlier.get(found["Id"], {}).keys() - networks}
             losses |= {(found["Id"], name) for name in removed & networks}
@@ -124,7 +124,7 @@ def of_containers(objects: Objects) -> Iterator[str]:
             if lost == first:
                 yield f"{name} has lost its first network"
         if container["Id"] in objects.stranded:
-            yield f"{name} was in a network when its node left the swarm"
+            yield f"{name} had been in a network when its node left the swarm"
         if not container["State"]["Running"]:
             yield f"{name} is stopped"
             yield from (f"{network} has a stopped container on the {role}" for network in networks)

@@ -13,6 +13,8 @@ public struct Timeouts: Sendable {
     public var connection: Duration
     /// Time for a node to reconnect after its session has ended.
     public var reconnection: Duration
+    /// The same for a node with an older release, whose session probably ends because its swarmd is being replaced.
+    public var upgrade: Duration
     /// Time for nodes to find a new leader.
     public var leaderDiscovery: Duration
     /// Time between removing a task from load balancing and stopping it, so that all nodes learn of the removal first.
@@ -33,16 +35,16 @@ public struct Timeouts: Sendable {
     /// For physical and virtualized processors.
     public static let standard = Timeouts(
         heartbeat: .milliseconds(100), election: .seconds(1), request: .seconds(20), session: .milliseconds(4500),
-        connection: .seconds(3), reconnection: .milliseconds(3500), leaderDiscovery: .seconds(5), drain: .seconds(1),
-        engine: .seconds(12), leaderWait: .seconds(5), poll: .milliseconds(10), leaderCheck: .milliseconds(200),
-        engineCheck: .seconds(1), engineDescription: .seconds(20))
+        connection: .seconds(3), reconnection: .milliseconds(3500), upgrade: .seconds(15), leaderDiscovery: .seconds(5),
+        drain: .seconds(1), engine: .seconds(12), leaderWait: .seconds(5), poll: .milliseconds(10),
+        leaderCheck: .milliseconds(200), engineCheck: .seconds(1), engineDescription: .seconds(20))
 
     /// For emulated processors, which may pause for seconds under load. The only manager of a swarm waits for an election after
     /// each restart, so that its timeout is the shortest that etcd permits for this heartbeat.
     public static let emulated = Timeouts(
         heartbeat: .milliseconds(500), election: .milliseconds(2500), request: .seconds(60), session: .seconds(15),
-        connection: .seconds(10), reconnection: .seconds(10), leaderDiscovery: .seconds(20), drain: .seconds(5),
-        engine: .seconds(60), leaderWait: .seconds(25), poll: .milliseconds(200), leaderCheck: .seconds(2),
+        connection: .seconds(10), reconnection: .seconds(10), upgrade: .seconds(90), leaderDiscovery: .seconds(20),
+        drain: .seconds(5), engine: .seconds(60), leaderWait: .seconds(25), poll: .milliseconds(200), leaderCheck: .seconds(2),
         engineCheck: .seconds(5), engineDescription: .seconds(60))
 
     public static let ofThisHost = HostProcessor.isEmulated ? emulated : standard

@@ -36,6 +36,19 @@ import Testing
         #expect(monitor.isConnected("a") && !monitor.isConnected("b"))
     }
 
+    @Test(arguments: [nil, .seconds(1)] as [Duration?])
+    func `a node with an older release has the time for an upgrade if it closes its session`(period: Duration?) {
+        let monitor = RegularlyCheckedMonitor(known: [], start: start, heartbeatPeriod: period)
+        for (session, id) in ["upgraded", "gone", "silent"].enumerated() {
+            monitor.open(id, session: UInt64(session), now: start)
+        }
+        monitor.close("upgraded", session: 0, now: start, isOutdated: true)
+        monitor.close("gone", session: 1, now: start, isOutdated: true)
+        #expect(Array(monitor.failures(from: 0, to: 14).keys) == ["silent"])
+        monitor.open("upgraded", session: 3, now: seconds(14))
+        #expect(monitor.failures(from: 14, to: 16) == ["gone": 15])
+    }
+
     @Test func `closing a replaced session has no effect`() {
         let monitor = RegularlyCheckedMonitor(known: [], start: start)
         monitor.open("a", session: 1, now: start)
@@ -128,13 +141,16 @@ private final class RegularlyCheckedMonitor {
     private var monitor: NodeMonitor
     private let start: ContinuousClock.Instant
 
-    init(known: [String], start: ContinuousClock.Instant) {
+    init(known: [String], start: ContinuousClock.Instant, heartbeatPeriod: Duration? = nil) {
         monitor = NodeMonitor(known: known, timeouts: .standard, now: start)
+        monitor.heartbeatPeriod = heartbeatPeriod
         self.start = start
     }
 
     func open(_ id: String, session: UInt64, now: ContinuousClock.Instant) { monitor.open(id, session: session, now: now) }
-    func close(_ id: String, session: UInt64, now: ContinuousClock.Instant) { monitor.close(id, session: session, now: now) }
+    func close(_ id: String, session: UInt64, now: ContinuousClock.Instant, isOutdated: Bool = false) {
+        monitor.close(id, session: session, now: now, isOutdated: isOutdated)
+    }
     func recordMessage(from id: String, session: UInt64, now: ContinuousClock.Instant) -> Bool {
         monitor.recordMessage(from: id, session: session, now: now)
     }

@@ -24,6 +24,7 @@ struct NodeMonitor: Sendable {
         var heard: ContinuousClock.Instant?
         var isSilent = false
         var isDown = false
+        var isUpgrading = false
     }
 
     /// Nodes send a message every second, whatever the period is.
@@ -60,11 +61,13 @@ struct NodeMonitor: Sendable {
         return wasAway
     }
 
-    mutating func close(_ id: String, session: UInt64, now: ContinuousClock.Instant) {
+    /// - Parameter isOutdated: true if the node has an older release. It gets the time for an upgrade, so that it keeps its tasks.
+    mutating func close(_ id: String, session: UInt64, now: ContinuousClock.Instant, isOutdated: Bool = false) {
         guard var presence = nodes[id], presence.session == session else { return }
         presence.session = nil
         presence.updated = now
-        presence.deadline = min(presence.deadline, now + timeouts.reconnection)
+        presence.isUpgrading = isOutdated && now < presence.deadline
+        presence.deadline = presence.isUpgrading ? now + timeouts.upgrade : min(presence.deadline, now + timeouts.reconnection)
         nodes[id] = presence
     }
 
@@ -120,6 +123,7 @@ struct NodeMonitor: Sendable {
     private func failure(of presence: Presence) -> ContinuousClock.Instant {
         guard let heartbeatPeriod else { return presence.deadline }
         let grace = max(heartbeatPeriod * 3, Self.shortestGrace)
-        return presence.heard.map { $0 + grace } ?? presence.updated + grace * 2
+        let end = presence.heard.map { $0 + grace } ?? presence.updated + grace * 2
+        return presence.isUpgrading ? max(end, presence.deadline) : end
     }
 }

@@ -100,8 +100,10 @@ final class Sessions: Sendable {
     func close(_ node: String, session: UInt64) {
         inner.withLock { inner in
             inner.ends[session] = nil
+            let newest = inner.outbound[node]?.report?.contents.versions.newest
+            let isOutdated = newest.map { $0 < SupportedVersions.ofThisRelease.newest } ?? false
             if inner.outbound[node]?.session == session { inner.outbound[node] = nil }
-            inner.monitor.close(node, session: session, now: now())
+            inner.monitor.close(node, session: session, now: now(), isOutdated: isOutdated)
         }
     }
 

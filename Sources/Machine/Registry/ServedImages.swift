@@ -10,14 +10,14 @@ struct ServedImages {
     /// The names of the added sets, the newest last.
     private var record: URL { folder.appending(path: "added") }
 
-    /// Adds the newest set of images, to which tags lead from then on. Does nothing if it is the last one added.
+    /// Adds the newest set of images, to which tags lead from then on. Also adds the sets that another release has built.
     ///
     /// - Parameter former: all earlier sets, the oldest first.
-    func add(_ newest: URL, after former: @autoclosure () throws -> [URL] = []) throws {
+    func add(_ newest: URL, after former: [URL] = []) throws {
         let known = (try? String(contentsOf: record, encoding: .utf8))?.split(separator: "\n").map(String.init) ?? []
-        guard known.last != newest.lastPathComponent else { return }
-        let sets = try former() + [newest]
+        let sets = former + [newest]
         let names = sets.map(\.lastPathComponent)
+        guard known.last != names.last || !names.allSatisfy(known.contains) else { return }
         try MachineStore.makeFolder(folder)
         for set in sets where !known.contains(set.lastPathComponent) || set == newest { try add(set) }
         let all = known.filter { !names.contains($0) } + names

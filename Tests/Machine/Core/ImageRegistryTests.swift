@@ -33,6 +33,19 @@ import Testing
         return ContentDigest(of: content)
     }
 
+    @Test func `images that a former release builds later are served, but tags stay with the newest`() throws {
+        let folder = try TemporaryFolder()
+        let (newest, former) = (folder.url.appending(path: "newest"), folder.url.appending(path: "former"))
+        let tagged = try add("whoami", to: RegistryStorage(folder: newest.appending(path: "registry")))
+        let pinned = try add("whoami", to: RegistryStorage(folder: former.appending(path: "registry")), layers: " ")
+        let served = ServedImages(folder: folder.url.appending(path: "served"))
+        try served.add(newest)
+        try served.add(newest, after: [former])
+        let paths = try FileManager.default.subpathsOfDirectory(atPath: served.folder.path)
+        #expect(paths.contains { $0.hasSuffix("\(pinned)".dropFirst("sha256:".count) + "/data") })
+        #expect(RegistryStorage(folder: served.folder).completeDigest(of: "whoami", tag: "latest") == tagged)
+    }
+
     @Test func `machines cannot change the registry's images`() async throws {
         let folder = try TemporaryFolder()
         let registry = ImageRegistry(store: try store(in: folder), address: "127.0.5.1")

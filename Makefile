@@ -187,7 +187,7 @@ PREVIOUS ?= $(or $(shell git describe --tags --abbrev=0 HEAD^ 2>/dev/null),19af1
 
 test-previous: test-build archives
 	scripts/build/previous-release $(PREVIOUS) '$(SWIFT_FLAGS)' '$(RELEASE_FLAGS)'
-	@[ -e .build-previous/images/node/root/usr/lib/swarmlab/container-init ] || $(MAKE) --no-print-directory test-optimized
+	@[ -e .build-previous/bin/.light ] || $(MAKE) --no-print-directory test-optimized
 
 # --- Searches, which take as long as they are told to. ---
 

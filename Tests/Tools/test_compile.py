@@ -49,6 +49,14 @@ def test_another_clone_compiles_only_what_differs_and_keeps_its_own_programs() -
     assert (sh("cat one/out/app"), sh("cat two/out/app")) == ("a\nb", "a\nc")
 
 
+def test_an_unknown_plan_compiles_our_sources_after_a_change_and_keeps_the_dependencies() -> None:
+    sh("cd cache/*/package/.build && mkdir -p x-linux-gnu/debug && echo '{}' >x-linux-gnu/debug/description.json")
+    shutil.copy("one/Package.swift", "two")
+    assert build("two") == ""
+    Path("two/Sources/b.swift").write_text("c\n")
+    assert build("two").splitlines()[1:] == ["Compiling a.swift", "Compiling b.swift"]
+
+
 def test_a_removed_file_is_not_compiled() -> None:
     Path("one/Sources/b.swift").unlink()
     build("one")

@@ -40,5 +40,5 @@ test-course: test-build
 	$(WITH_TESTED) LESSONS='$(LESSONS)' SEED=$(SEED) $(AS_ROOT) scripts/test/page --course
 
 test-upgrade: test-previous
-	@if [ -e .build-previous/images/node/root/usr/lib/swarmlab/container-init ]; then $(RUN_TESTS) --tier=upgrade; else \
+	@if [ -e .build-previous/bin/.light ]; then $(RUN_TESTS) --tier=upgrade; else \
 		echo 'Not run: the upgrade of larger swarms, because $(PREVIOUS) has no light machines'; $(RUN_TESTS) --tier=upgrade --filter='^lab$$'; fi

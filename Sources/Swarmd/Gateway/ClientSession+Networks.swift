@@ -76,10 +76,9 @@ extension ClientSession {
             let container = try? await networks.inspect(name).container
             let owner: String? = if let container { await networks.service(of: container) } else { nil }
             let standalone = owner == nil ? container : nil
-            if let standalone, availability.hasPrefix("active") {
-                try await networks.rejoin(standalone) { service.logger.notice("\($0)") }
-            }
-            let attached = try await checkStart(of: name, standalone, networks, isActive: availability.hasPrefix("active"))
+            let isActive = availability.hasPrefix("active")
+            if let standalone, isActive { try await networks.rejoin(standalone) { service.logger.notice("\($0)") } }
+            let attached = try await checkStart(of: name, standalone, networks, isActive: isActive)
             if owner != nil || attached != nil {
                 let response = try await service.engine.forward(head, body: nil, within: .hours(24))
                 if let attached { await service.backend.started(attached) }

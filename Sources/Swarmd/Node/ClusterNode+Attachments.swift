@@ -65,8 +65,9 @@ extension ClusterNode {
         await state.node?.agent.worker.nameservers(of: container, behind: server)
     }
 
+    public func hasLeader() -> Bool { state.hasSession }
+
     public func requireLeader(toJoin network: String) async throws {
-        if state.hasSession { return }
         guard state.isFaithful else { return logger.notice("\(Kindness.containerWithoutLeader)") }
         if case .locked = state { throw APIError(500, "invalid cluster node while attaching to network") }
         let end = ContinuousClock.now + .seconds(20)

@@ -59,6 +59,8 @@ public protocol SwarmBackend: Sendable {
     func taskContainers() async -> Set<String>
     /// Returns the IDs of the networks in which the container with this ID has an address reserved.
     func attachedNetworks(of container: String) async -> Set<String>
+    /// Returns true if the node has a session with the leader.
+    func hasLeader() async -> Bool
     /// Waits for a leader if the swarm is faithful, because Docker asks it for a container's addresses at each start.
     ///
     /// - Parameter network: the name or ID of the container's network, for the error.

@@ -195,6 +195,7 @@ struct ContainerNetworks: Sendable {
 
     /// Checks that the swarm has a leader, if a standalone container is in one of its networks.
     func requireLeader(for container: Container) async throws {
+        if await backend.hasLeader() { return }
         let endpoints = (container.settings?.networks ?? [:]).sorted { $0.key < $1.key }
         for (name, endpoint) in endpoints where ContainerDraft.mayBelongToSwarm(name) {
             guard let id = try await lookup.local(name)?.swarmID else { continue }

@@ -183,6 +183,7 @@ actor FakeBackend: SwarmBackend, SwarmControl {
     func taskContainers() -> Set<String> { [] }
     func attachedNetworks(of container: String) -> Set<String> { [] }
     func isFaithful() -> Bool { false }
+    func hasLeader() -> Bool { true }
     func requireLeader(toJoin network: String) {}
     func checkStart(of container: String, restarts: Bool) throws -> String? {
         if container == "twin" { throw APIError(400, "Address already in use") }

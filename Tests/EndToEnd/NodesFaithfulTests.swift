@@ -260,6 +260,23 @@ struct NodesFaithfulTests {
     }
 
     @Test(arguments: Orchestrator.swarmdOnly)
+    func `a rebooted node sends no connections to its former tasks while it has no manager`(_ orchestrator: Orchestrator)
+        async throws
+    {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 2, isFaithful: true)
+        let worker = cluster[2]
+        try await cluster[1].sh(
+            "docker service create -q --name web --mode global --constraint node.role==worker -p 8080:80 whoami")
+        try await cluster.powerOff([cluster[1]])
+        try await worker.sh("sync")
+        try await cluster.powerOff([worker])
+        try await cluster.powerOn([worker])
+        let ask = Command("curl", ["-sm", "10", "--noproxy", "*", "http://\(worker.address):8080/"])
+        try await eventually("the other worker's task answers") { try await ask.run().succeeded }
+        for _ in 1...4 { #expect(try await ask.run().succeeded) }
+    }
+
+    @Test(arguments: Orchestrator.swarmdOnly)
     func `a forgiving swarm notes the specs and containers that Docker would not run`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 1)
         let node = cluster[1]

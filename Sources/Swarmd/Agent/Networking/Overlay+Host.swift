@@ -51,7 +51,12 @@ extension Overlay {
             encryption: EncryptionLayer(links: links, key: tunnelKey), layers: [links, balancing, gateway, names, fastPath],
             externalChanges: { monitor.changes { $0.needsRepair(ignoring: transactions) } },
             engine: EngineClient(socket: engineSocket, group: group), file: NetworksFile(path: file, logger: logger),
-            mtu: { await links.mtu(of: $0, in: $1) }, hostAddresses: hostAddresses, logger: logger)
+            mtu: { await links.mtu(of: $0, in: $1) }, hostAddresses: hostAddresses,
+            // No task outlives a reboot, and neither does a tunnel. The engine restores the bridges.
+            hasLostTask: {
+                $0.nodeID == nodeID && !$0.serviceID.isEmpty && if_nametoindex(LinkPlan.tunnel(of: $0.networkID)) == 0
+            },
+            logger: logger)
     }
 }
 

@@ -69,11 +69,13 @@ public actor Overlay: DataPlane {
     ///   - layers: in the order in which they are applied.
     ///   - externalChanges: signals that another program may have changed something.
     ///   - hostAddresses: returns the addresses without which this host is cut off.
+    ///   - hasLostTask: returns true if the container of a saved endpoint cannot be running any more.
     init(
         encryption: (any NetworkLayer)? = nil, layers: [any NetworkLayer],
         externalChanges: @escaping @Sendable () -> AsyncStream<Void>, engine: EngineClient, file: NetworksFile,
         mtu: @escaping @Sendable (NetworkAssignment, NodeNetworks) async -> Int,
-        hostAddresses: @escaping @Sendable () -> [IPv4Address] = { [] }, logger: Logger
+        hostAddresses: @escaping @Sendable () -> [IPv4Address] = { [] },
+        hasLostTask: (EndpointAssignment) -> Bool = { _ in false }, logger: Logger
     ) {
         self.encryption = encryption
         self.layers = layers
@@ -85,6 +87,7 @@ public actor Overlay: DataPlane {
         self.logger = logger
         saved = file.load()
         networks = saved
+        for (key, endpoint) in saved.endpoints where hasLostTask(endpoint) { networks.endpoints[key]?.isReady = false }
         (wakes, wake) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         if !networks.networks.isEmpty { wake.yield() }
     }

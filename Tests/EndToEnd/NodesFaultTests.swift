@@ -27,6 +27,27 @@ struct NodesFaultTests {
         }
     }
 
+    @Test func `a worker keeps its tasks during a slow upgrade, but not during another slow restart`() async throws {
+        let cluster = try await Cluster(.swarmd, managers: 1, workers: 1)
+        let worker = cluster[2]
+        try await cluster[1].sh("docker service create -q --name web --constraint node.role==worker whoami")
+        func tasks() async throws -> String { try await cluster[1].sh("docker service ps -q -f desired-state=running web") }
+        let former = try await tasks()
+        // As on an emulated machine, the start takes longer than the leader waits for a lost node.
+        try await worker.sh(
+            """
+            set -e; mkdir -p /run/systemd/system/swarmd.service.d
+            printf '[Service]\\nExecStartPre=/bin/sleep 5\\n' >/run/systemd/system/swarmd.service.d/slow.conf
+            systemctl daemon-reload
+            cd /usr/lib/swarmd; cp swarmd new; install -m 755 new swarmd; rm new
+            systemctl restart swarmd
+            """)
+        try await eventually("the worker is ready") { try await cluster.nodes().last == "node-2 Ready Active" }
+        #expect(try await tasks() == former)
+        try await worker.sh("systemctl restart swarmd")
+        try await eventually("the task is replaced") { try await tasks() != former }
+    }
+
     @Test(arguments: Orchestrator.underTest)
     func `the swarm survives a power failure of all nodes`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 2, workers: 1)

@@ -4,6 +4,7 @@ import SwarmAgent
 import SwarmModel
 import SwarmRPC
 import SwarmSecurity
+import SwarmSupport
 
 extension ClusterNode: AgentHost {
     public func clientTLS() async throws -> NIOSSLContext {
@@ -27,15 +28,29 @@ extension ClusterNode: AgentHost {
         await node.agent.worker.avoid(silentLeader: id)
     }
 
+    public func leaderIsBack() async { await state.node?.agent.worker.forgetSilentLeader() }
+
     public func removed() async {
         guard case .active(let node) = state else { return }
         logger.notice("a manager removed this node from the swarm")
         state = .removed(node)
     }
 
+    /// Asks the leader to wait for this node during an upgrade. Before another stop, a faithful swarm takes the node's tasks out of load
+    /// balancing, as Docker's nodes do when they leave the gossip.
+    public func announceStop(isUpgrade: Bool) async {
+        guard state.hasSession, isUpgrade || state.isFaithful else { return }
+        do {
+            try await makeAgent().announceStop(isUpgrade: isUpgrade)
+            if !isUpgrade { try await Task.sleep(for: Timeouts.ofThisHost.drain) }
+        } catch {
+            logger.notice("stopping without the leader's knowledge", metadata: ["error": "\(error)"])
+        }
+    }
+
     var managerClient: ManagerClient { ManagerClient(host: self, group: group) }
 
-    /// - Parameter worker: nil for an agent that only leaves the swarm.
+    /// - Parameter worker: nil for an agent that only notifies the leader.
     func makeAgent(_ worker: Worker? = nil) -> Agent { Agent(self, worker: worker, group: group, logger: logger) }
 
     /// - Parameter nodeID: empty if the certificate is sealed or lost. Such a worker can still remove the swarm's containers.

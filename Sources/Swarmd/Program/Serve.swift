@@ -75,14 +75,21 @@ struct Serve: AsyncParsableCommand {
     private static let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     private static let executor = EventLoopExecutor(group.next())
 
+    /// The path of the running program. It changes when an upgrade moves or deletes that file.
+    private static var programPath: String? { try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe") }
+
     private static func serve(_ gateway: Gateway, _ metrics: MetricsProxy, for node: ClusterNode) async throws {
         let stop = StopSignals()
+        let pathAtStart = programPath
         await node.resume()
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { await node.run() }
             tasks.addTask { try await gateway.run { _ in ServiceManager.notify("READY=1") } }
             tasks.addTask { await metrics.run() }
-            tasks.addTask { await stop.wait() }
+            tasks.addTask {
+                await stop.wait()
+                if !Task.isCancelled { await node.announceStop(isUpgrade: programPath != pathAtStart) }
+            }
             try await tasks.next()
             ServiceManager.notify("STOPPING=1")
             tasks.cancelAll()

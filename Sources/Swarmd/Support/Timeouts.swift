@@ -13,7 +13,7 @@ public struct Timeouts: Sendable {
     public var connection: Duration
     /// Time for a node to reconnect after its session has ended.
     public var reconnection: Duration
-    /// The same for a node with an older release, whose session probably ends because its swarmd is being replaced.
+    /// The same for a node whose swarmd is being replaced.
     public var upgrade: Duration
     /// Time for nodes to find a new leader.
     public var leaderDiscovery: Duration
@@ -46,6 +46,9 @@ public struct Timeouts: Sendable {
         connection: .seconds(10), reconnection: .seconds(10), upgrade: .seconds(90), leaderDiscovery: .seconds(20),
         drain: .seconds(5), engine: .seconds(60), leaderWait: .seconds(25), poll: .milliseconds(200), leaderCheck: .seconds(2),
         engineCheck: .seconds(5), engineDescription: .seconds(60))
+
+    /// The time after which Docker's nodes send no new connections to one that is silent. It is the same on emulated processors.
+    public static let gossip: Duration = .milliseconds(4500)
 
     public static let ofThisHost = HostProcessor.isEmulated ? emulated : standard
 }

@@ -37,13 +37,13 @@ import Testing
     }
 
     @Test(arguments: [nil, .seconds(1)] as [Duration?])
-    func `a node with an older release has the time for an upgrade if it closes its session`(period: Duration?) {
+    func `a node has more time if it closes its session for an upgrade`(period: Duration?) {
         let monitor = RegularlyCheckedMonitor(known: [], start: start, heartbeatPeriod: period)
         for (session, id) in ["upgraded", "gone", "silent"].enumerated() {
             monitor.open(id, session: UInt64(session), now: start)
         }
-        monitor.close("upgraded", session: 0, now: start, isOutdated: true)
-        monitor.close("gone", session: 1, now: start, isOutdated: true)
+        monitor.close("upgraded", session: 0, now: start, isUpgrading: true)
+        monitor.close("gone", session: 1, now: start, isUpgrading: true)
         #expect(Array(monitor.failures(from: 0, to: 14).keys) == ["silent"])
         monitor.open("upgraded", session: 3, now: seconds(14))
         #expect(monitor.failures(from: 14, to: 16) == ["gone": 15])
@@ -134,6 +134,32 @@ import Testing
         #expect(silent == ["closed": 3.5, "cut": 4.5, "back": 4.5, "unknown absent": 5])
         #expect(down == ["closed": 15, "cut": 15, "absent": 30])
     }
+
+    @Test(arguments: [nil, .seconds(5)] as [Duration?])
+    func `with a heartbeat period, an emulated node is silent as early as Docker's gossip notices it`(period: Duration?) {
+        var monitor = NodeMonitor(known: [], timeouts: .emulated, now: start)
+        monitor.heartbeatPeriod = period
+        for (session, id) in ["cut", "upgraded"].enumerated() { monitor.open(id, session: UInt64(session), now: start) }
+        monitor.close("upgraded", session: 1, now: start, isUpgrading: true)
+        #expect(monitor.takeSilent(now: seconds(4.25)).isEmpty)
+        #expect(monitor.takeSilent(now: seconds(4.5)).map(\.id) == (period == nil ? [] : ["cut"]))
+    }
+
+    @Test func `a node that has announced its stop is silent at once, until its next session`() {
+        var monitor = NodeMonitor(known: [], timeouts: timeouts, now: start)
+        monitor.heartbeatPeriod = .seconds(5)
+        monitor.open("a", session: 1, now: start)
+        monitor.expectStop(of: "a")
+        #expect(monitor.takeSilent(now: start).map(\.id) == ["a"])
+        var down: Double?
+        for time in stride(from: 0.25, through: 16, by: 0.25) {
+            if time < 5 { #expect(monitor.recordMessage(from: "a", session: 1, now: seconds(time)) == false) }
+            if monitor.check(now: seconds(time)) == ["a"] { down = time }
+        }
+        #expect(down == 15)
+        monitor.open("a", session: 2, now: seconds(16))
+        #expect(monitor.takeSilent(now: seconds(16)).isEmpty)
+    }
 }
 
 /// A monitor that is checked at the regular interval.
@@ -148,8 +174,8 @@ private final class RegularlyCheckedMonitor {
     }
 
     func open(_ id: String, session: UInt64, now: ContinuousClock.Instant) { monitor.open(id, session: session, now: now) }
-    func close(_ id: String, session: UInt64, now: ContinuousClock.Instant, isOutdated: Bool = false) {
-        monitor.close(id, session: session, now: now, isOutdated: isOutdated)
+    func close(_ id: String, session: UInt64, now: ContinuousClock.Instant, isUpgrading: Bool = false) {
+        monitor.close(id, session: session, now: now, isUpgrading: isUpgrading)
     }
     func recordMessage(from id: String, session: UInt64, now: ContinuousClock.Instant) -> Bool {
         monitor.recordMessage(from: id, session: session, now: now)

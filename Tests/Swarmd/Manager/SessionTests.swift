@@ -97,6 +97,31 @@ import Testing
         #expect(states == [.ready])
     }
 
+    @Test func `the leader waits for nodes that have announced an upgrade, or are too old to do so`() async {
+        let start = ContinuousClock.now
+        let instant = Mutex(start)
+        let sessions = Sessions(known: [], timeouts: .standard) { instant.withLock { $0 } }
+        // An announcement holds for one session.
+        _ = sessions.open("upgraded before", send: { _ in }) {}
+        sessions.expectUpgrade(of: "upgraded before")
+        for node in ["announced", "old", "stopped", "upgraded before"] {
+            let session = sessions.open(node, send: { _ in }) {}
+            var report = NodeReport(description: SwarmNode.Description(), isServing: false)
+            report.versions = node == "old" ? SupportedVersions(1, 1) : .ofThisRelease
+            sessions.recordReport(report, from: node, address: nil)
+            if node == "announced" { sessions.expectUpgrade(of: node) }
+            sessions.close(node, session: session)
+        }
+        for step in 1...Int(.seconds(10) / NodeMonitor.checkInterval) {
+            instant.withLock { $0 = start + NodeMonitor.checkInterval * step }
+            sessions.check(at: Timestamp(nanoseconds: 0))
+        }
+        sessions.finish()
+        var failed: Set<String> = []
+        for await updates in sessions.updates { failed.formUnion(updates.filter { $0.state == .failed }.map(\.node)) }
+        #expect(failed == ["stopped", "upgraded before"])
+    }
+
     @Test func `a node without its engine stays down when its messages return`() async {
         let start = ContinuousClock.now
         let instant = Mutex(start)

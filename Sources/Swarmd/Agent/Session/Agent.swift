@@ -14,6 +14,8 @@ public struct Agent: Sendable {
         public var heartbeatInterval: Duration = .seconds(1)
         /// The heartbeat timeout for the leader.
         public var heartbeatTimeout = Timeouts.ofThisHost.session
+        /// The silence after which the leader's tasks get no new connections, although the session may go on.
+        public var suspicion = Timeouts.gossip
         /// The timeout for connecting.
         public var connectTimeout = Timeouts.ofThisHost.connection
         /// The time to collect task statuses before sending them together.
@@ -30,7 +32,7 @@ public struct Agent: Sendable {
     private let group: any EventLoopGroup
     private let logger: Logger
 
-    /// - Parameter worker: carries out assignments; nil for an agent that only calls `leave`.
+    /// - Parameter worker: carries out assignments; nil for an agent that only notifies the leader.
     public init(
         _ host: any AgentHost, worker: Worker?, timing: Timing = Timing(),
         group: any EventLoopGroup, logger: Logger
@@ -111,6 +113,22 @@ public struct Agent: Sendable {
     ///
     /// - Throws: `ManagerUnreachable` if no manager accepts the notification.
     public func leave() async throws {
+        try await callLeader { _ = try await $0.leave(WireLeaveRequest(), options: .within(.seconds(3))) }
+    }
+
+    /// Notifies the leader that swarmd is about to stop.
+    ///
+    /// - Parameter isUpgrade: true if the node should keep its tasks and their connections.
+    /// - Throws: `ManagerUnreachable` if no manager accepts the notification. Leaders of older releases do not know it.
+    public func announceStop(isUpgrade: Bool) async throws {
+        let request = WireAnnounceStopRequest.with { $0.isUpgrade = isUpgrade }
+        try await callLeader { _ = try await $0.announceStop(request, options: .within(timing.connectTimeout)) }
+    }
+
+    /// Tries each manager once, until one accepts the call.
+    private func callLeader(_ call: @Sendable (WireDispatcher.Client<ManagerConnection.Transport>) async throws -> Void)
+        async throws
+    {
         var candidates = await host.managers()
         var asked: Set<String> = []
         while let address = candidates.popLast() {
@@ -120,7 +138,7 @@ public struct Agent: Sendable {
                     await host.endpoint(of: address), tls: try await host.clientTLS(), timeout: timing.connectTimeout,
                     group: group
                 ) { client in
-                    _ = try await WireDispatcher.Client(wrapping: client).leave(WireLeaveRequest(), options: .within(.seconds(3)))
+                    try await call(WireDispatcher.Client(wrapping: client))
                 }
             } catch let error as RPCError {
                 if let leader = NotLeader(error)?.leader { candidates.append(leader) }
@@ -179,14 +197,25 @@ public struct Agent: Sendable {
                 }
             }
             group.addTask {
-                while case let rest = timing.heartbeatTimeout - leader.silence, rest > .zero {
-                    try await Task.sleep(for: rest)
-                }
+                try await waitForTimeout(of: leader, at: address)
                 logger.notice("heartbeat timeout of the leader", metadata: ["manager": "\(address)"])
                 return .silent
             }
             defer { group.cancelAll() }
             return try await group.next() ?? .ended
+        }
+    }
+
+    /// Returns after the heartbeat timeout. Until then, it tells the host when the leader falls silent, and when it is back.
+    private func waitForTimeout(of leader: LeaderMessages, at address: String) async throws {
+        var isSuspected = false
+        while case let silence = leader.silence, silence < timing.heartbeatTimeout {
+            if isSuspected != (leader.hasBegun && silence >= timing.suspicion) {
+                isSuspected.toggle()
+                if isSuspected { await host.leaderFellSilent(at: address) } else { await host.leaderIsBack() }
+            }
+            let next = silence < timing.suspicion ? timing.suspicion : silence + timing.heartbeatInterval
+            try await Task.sleep(for: min(next, timing.heartbeatTimeout) - silence)
         }
     }
 

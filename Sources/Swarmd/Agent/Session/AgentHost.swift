@@ -17,6 +17,8 @@ public protocol AgentHost: Sendable {
     func sessionChanged(error: String?) async
     /// Reports that the leader, at this address, has stopped sending heartbeats.
     func leaderFellSilent(at address: String) async
+    /// Reports that a leader that had fallen silent sends heartbeats again, in the same session.
+    func leaderIsBack() async
     /// Called when the node has been removed from the swarm.
     func removed() async
 }
@@ -24,4 +26,5 @@ public protocol AgentHost: Sendable {
 extension AgentHost {
     public func endpoint(of manager: String) async -> String { manager }
     public func leaderFellSilent(at address: String) async {}
+    public func leaderIsBack() async {}
 }

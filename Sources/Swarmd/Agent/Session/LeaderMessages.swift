@@ -19,6 +19,8 @@ final class LeaderMessages: Sendable {
     /// The time since the last message.
     var silence: Duration { ContinuousClock.now - state.withLock { $0.last } }
 
+    var hasBegun: Bool { state.withLock { $0.hasBegun } }
+
     /// True if the leader has begun the session, but answered no heartbeat.
     var hasStoppedEarly: Bool { state.withLock { $0.hasBegun && !$0.hasHeartbeat } }
 }

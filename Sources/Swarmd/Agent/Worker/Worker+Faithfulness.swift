@@ -82,8 +82,9 @@ extension Worker {
         }
     }
 
-    private func forgetSilentLeader() async {
-        guard !hasEnded else { return }
+    public func forgetSilentLeader() async {
+        guard !hasEnded, let silent = silentLeader else { return }
+        defer { silent.end?.cancel() }
         silentLeader = nil
         await publishNetworks()
     }

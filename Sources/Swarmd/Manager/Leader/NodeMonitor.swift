@@ -7,8 +7,8 @@ import SwarmSupport
 /// ended, as it would after a restart of its agent. The caller supplies the time. If a check comes late, this process was
 /// suspended; all deadlines then move by the delay, so that nodes are not blamed for it.
 ///
-/// With a `heartbeatPeriod`, such a node is only silent at first, and down after Docker's times. Docker's nodes notice a silent one
-/// through their gossip, in about the same time.
+/// With a `heartbeatPeriod`, such a node is only silent at first, as soon as Docker's gossip would notice it, and down after
+/// Docker's times.
 struct NodeMonitor: Sendable {
     /// Interval between calls of `check`.
     static let checkInterval = max(Timeouts.ofThisHost.leaderCheck, .milliseconds(250))
@@ -18,13 +18,14 @@ struct NodeMonitor: Sendable {
         var session: UInt64?
         /// Time of the node's last message, or of its disconnection.
         var updated: ContinuousClock.Instant
-        /// Time at which the node counts as silent.
+        /// Time at which the node counts as down without a heartbeat period.
         var deadline: ContinuousClock.Instant
         /// Time of the node's last message; nil if it has sent none to this leader.
         var heard: ContinuousClock.Instant?
         var isSilent = false
         var isDown = false
         var isUpgrading = false
+        var isStopping = false
     }
 
     /// Nodes send a message every second, whatever the period is.
@@ -52,7 +53,7 @@ struct NodeMonitor: Sendable {
     ///
     /// - Returns: true if the node had been silent or down.
     mutating func recordMessage(from id: String, session: UInt64, now: ContinuousClock.Instant) -> Bool {
-        guard var presence = nodes[id], presence.session == session else { return false }
+        guard var presence = nodes[id], presence.session == session, !presence.isStopping else { return false }
         let wasAway = presence.isDown || presence.isSilent
         (presence.isDown, presence.isSilent, presence.heard) = (false, false, now)
         presence.updated = now
@@ -61,15 +62,18 @@ struct NodeMonitor: Sendable {
         return wasAway
     }
 
-    /// - Parameter isOutdated: true if the node has an older release. It gets the time for an upgrade, so that it keeps its tasks.
-    mutating func close(_ id: String, session: UInt64, now: ContinuousClock.Instant, isOutdated: Bool = false) {
+    /// - Parameter isUpgrading: true if the node's swarmd is being replaced. It gets more time, so that it keeps its tasks.
+    mutating func close(_ id: String, session: UInt64, now: ContinuousClock.Instant, isUpgrading: Bool = false) {
         guard var presence = nodes[id], presence.session == session else { return }
         presence.session = nil
         presence.updated = now
-        presence.isUpgrading = isOutdated && now < presence.deadline
+        presence.isUpgrading = isUpgrading && now < presence.deadline
         presence.deadline = presence.isUpgrading ? now + timeouts.upgrade : min(presence.deadline, now + timeouts.reconnection)
         nodes[id] = presence
     }
+
+    /// Lets a node count as silent until its next session. Its further messages do not delay its failure.
+    mutating func expectStop(of id: String) { nodes[id]?.isStopping = true }
 
     /// Expects a new node to connect.
     mutating func expect(_ id: String, now: ContinuousClock.Instant) {
@@ -114,9 +118,15 @@ struct NodeMonitor: Sendable {
 
     /// Returns the nodes that fell silent since the last call, but are not down yet. Call it after `check`.
     mutating func takeSilent(now: ContinuousClock.Instant) -> [(id: String, hasConnected: Bool)] {
-        let silent = nodes.filter { !$0.value.isDown && !$0.value.isSilent && $0.value.deadline <= now }
+        let silent = nodes.filter { !$0.value.isDown && !$0.value.isSilent && hasFallenSilent($0.value, now: now) }
         for id in silent.keys { nodes[id]?.isSilent = true }
         return silent.map { ($0.key, $0.value.heard != nil) }
+    }
+
+    private func hasFallenSilent(_ presence: Presence, now: ContinuousClock.Instant) -> Bool {
+        if presence.isStopping || presence.deadline <= now { return true }
+        guard heartbeatPeriod != nil, !presence.isUpgrading, let heard = presence.heard else { return false }
+        return heard + Timeouts.gossip <= now
     }
 
     /// Returns the time at which a node is down. Docker waits three periods, and six for nodes that have yet to find a new leader.

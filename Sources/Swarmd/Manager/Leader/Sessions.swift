@@ -43,6 +43,12 @@ final class Sessions: Sendable {
         /// The role and managers that the node knows.
         var sent: DesiredNodeState?
         var report: (contents: NodeReport, sender: IPAddress?)?
+        var hasAnnouncedUpgrade = false
+
+        /// True if the session probably ends for an upgrade. Releases with older swarm versions may not announce theirs.
+        var endsForUpgrade: Bool {
+            hasAnnouncedUpgrade || report.map { $0.contents.versions.newest < SupportedVersions.ofThisRelease.newest } == true
+        }
     }
 
     /// The maximum number of nodes to write in one transaction.
@@ -100,12 +106,17 @@ final class Sessions: Sendable {
     func close(_ node: String, session: UInt64) {
         inner.withLock { inner in
             inner.ends[session] = nil
-            let newest = inner.outbound[node]?.report?.contents.versions.newest
-            let isOutdated = newest.map { $0 < SupportedVersions.ofThisRelease.newest } ?? false
+            let isUpgrading = inner.outbound[node]?.endsForUpgrade == true
             if inner.outbound[node]?.session == session { inner.outbound[node] = nil }
-            inner.monitor.close(node, session: session, now: now(), isOutdated: isOutdated)
+            inner.monitor.close(node, session: session, now: now(), isUpgrading: isUpgrading)
         }
     }
+
+    /// Gives a node the time for an upgrade when its present session ends.
+    func expectUpgrade(of node: String) { inner.withLock { $0.outbound[node]?.hasAnnouncedUpgrade = true } }
+
+    /// Lets a node count as silent for the rest of its present session.
+    func expectStop(of node: String) { inner.withLock { $0.monitor.expectStop(of: node) } }
 
     func recordMessage(from node: String, session: UInt64) {
         update { inner in

@@ -121,6 +121,12 @@ struct DispatcherService: WireDispatcher.SimpleServiceProtocol {
         return WireLeaveResponse()
     }
 
+    func announceStop(request: WireAnnounceStopRequest, context: ServerContext) throws -> WireAnnounceStopResponse {
+        let (peer, term) = try caller(context)
+        if request.isUpgrade { term.sessions.expectUpgrade(of: peer.nodeID) } else { term.sessions.expectStop(of: peer.nodeID) }
+        return WireAnnounceStopResponse()
+    }
+
     /// Returns the reason for ending a node's session: the node was removed, or this manager no longer leads. A copy without the node
     /// proves no removal: it may not include a new node yet.
     static func ending(of node: String, as state: ClusterState?) -> any Error {

@@ -1205,6 +1205,19 @@ public enum WireDispatcher: Sendable {
                 type: .unary
             )
         }
+        /// Namespace for "AnnounceStop" metadata.
+        public enum AnnounceStop: Sendable {
+            /// Request type for "AnnounceStop".
+            public typealias Input = WireAnnounceStopRequest
+            /// Response type for "AnnounceStop".
+            public typealias Output = WireAnnounceStopResponse
+            /// Descriptor for "AnnounceStop".
+            public static let descriptor = GRPCCore.MethodDescriptor(
+                service: GRPCCore.ServiceDescriptor(fullyQualifiedService: "swarmlab.v1.Dispatcher"),
+                method: "AnnounceStop",
+                type: .unary
+            )
+        }
         /// Namespace for "PublishLogs" metadata.
         public enum PublishLogs: Sendable {
             /// Request type for "PublishLogs".
@@ -1222,6 +1235,7 @@ public enum WireDispatcher: Sendable {
         public static let descriptors: [GRPCCore.MethodDescriptor] = [
             Session.descriptor,
             Leave.descriptor,
+            AnnounceStop.descriptor,
             PublishLogs.descriptor
         ]
     }
@@ -1289,6 +1303,24 @@ extension WireDispatcher {
             request: GRPCCore.StreamingServerRequest<WireLeaveRequest>,
             context: GRPCCore.ServerContext
         ) async throws -> GRPCCore.StreamingServerResponse<WireLeaveResponse>
+
+        /// Handle the "AnnounceStop" method.
+        ///
+        /// > Source IDL Documentation:
+        /// >
+        /// > Announces that the node's swarmd is about to stop.
+        ///
+        /// - Parameters:
+        ///   - request: A streaming request of `WireAnnounceStopRequest` messages.
+        ///   - context: Context providing information about the RPC.
+        /// - Throws: Any error which occurred during the processing of the request. Thrown errors
+        ///     of type `RPCError` are mapped to appropriate statuses. All other errors are converted
+        ///     to an internal error.
+        /// - Returns: A streaming response of `WireAnnounceStopResponse` messages.
+        func announceStop(
+            request: GRPCCore.StreamingServerRequest<WireAnnounceStopRequest>,
+            context: GRPCCore.ServerContext
+        ) async throws -> GRPCCore.StreamingServerResponse<WireAnnounceStopResponse>
 
         /// Handle the "PublishLogs" method.
         ///
@@ -1359,6 +1391,24 @@ extension WireDispatcher {
             context: GRPCCore.ServerContext
         ) async throws -> GRPCCore.ServerResponse<WireLeaveResponse>
 
+        /// Handle the "AnnounceStop" method.
+        ///
+        /// > Source IDL Documentation:
+        /// >
+        /// > Announces that the node's swarmd is about to stop.
+        ///
+        /// - Parameters:
+        ///   - request: A request containing a single `WireAnnounceStopRequest` message.
+        ///   - context: Context providing information about the RPC.
+        /// - Throws: Any error which occurred during the processing of the request. Thrown errors
+        ///     of type `RPCError` are mapped to appropriate statuses. All other errors are converted
+        ///     to an internal error.
+        /// - Returns: A response containing a single `WireAnnounceStopResponse` message.
+        func announceStop(
+            request: GRPCCore.ServerRequest<WireAnnounceStopRequest>,
+            context: GRPCCore.ServerContext
+        ) async throws -> GRPCCore.ServerResponse<WireAnnounceStopResponse>
+
         /// Handle the "PublishLogs" method.
         ///
         /// > Source IDL Documentation:
@@ -1427,6 +1477,24 @@ extension WireDispatcher {
             context: GRPCCore.ServerContext
         ) async throws -> WireLeaveResponse
 
+        /// Handle the "AnnounceStop" method.
+        ///
+        /// > Source IDL Documentation:
+        /// >
+        /// > Announces that the node's swarmd is about to stop.
+        ///
+        /// - Parameters:
+        ///   - request: A `WireAnnounceStopRequest` message.
+        ///   - context: Context providing information about the RPC.
+        /// - Throws: Any error which occurred during the processing of the request. Thrown errors
+        ///     of type `RPCError` are mapped to appropriate statuses. All other errors are converted
+        ///     to an internal error.
+        /// - Returns: A `WireAnnounceStopResponse` to respond with.
+        func announceStop(
+            request: WireAnnounceStopRequest,
+            context: GRPCCore.ServerContext
+        ) async throws -> WireAnnounceStopResponse
+
         /// Handle the "PublishLogs" method.
         ///
         /// > Source IDL Documentation:
@@ -1475,6 +1543,17 @@ extension WireDispatcher.StreamingServiceProtocol {
             }
         )
         router.registerHandler(
+            forMethod: WireDispatcher.Method.AnnounceStop.descriptor,
+            deserializer: GRPCProtobuf.ProtobufDeserializer<WireAnnounceStopRequest>(),
+            serializer: GRPCProtobuf.ProtobufSerializer<WireAnnounceStopResponse>(),
+            handler: { request, context in
+                try await self.announceStop(
+                    request: request,
+                    context: context
+                )
+            }
+        )
+        router.registerHandler(
             forMethod: WireDispatcher.Method.PublishLogs.descriptor,
             deserializer: GRPCProtobuf.ProtobufDeserializer<WireLogBatch>(),
             serializer: GRPCProtobuf.ProtobufSerializer<WirePublishLogsResponse>(),
@@ -1496,6 +1575,17 @@ extension WireDispatcher.ServiceProtocol {
         context: GRPCCore.ServerContext
     ) async throws -> GRPCCore.StreamingServerResponse<WireLeaveResponse> {
         let response = try await self.leave(
+            request: GRPCCore.ServerRequest(stream: request),
+            context: context
+        )
+        return GRPCCore.StreamingServerResponse(single: response)
+    }
+
+    public func announceStop(
+        request: GRPCCore.StreamingServerRequest<WireAnnounceStopRequest>,
+        context: GRPCCore.ServerContext
+    ) async throws -> GRPCCore.StreamingServerResponse<WireAnnounceStopResponse> {
+        let response = try await self.announceStop(
             request: GRPCCore.ServerRequest(stream: request),
             context: context
         )
@@ -1540,6 +1630,19 @@ extension WireDispatcher.SimpleServiceProtocol {
     ) async throws -> GRPCCore.ServerResponse<WireLeaveResponse> {
         return GRPCCore.ServerResponse<WireLeaveResponse>(
             message: try await self.leave(
+                request: request.message,
+                context: context
+            ),
+            metadata: [:]
+        )
+    }
+
+    public func announceStop(
+        request: GRPCCore.ServerRequest<WireAnnounceStopRequest>,
+        context: GRPCCore.ServerContext
+    ) async throws -> GRPCCore.ServerResponse<WireAnnounceStopResponse> {
+        return GRPCCore.ServerResponse<WireAnnounceStopResponse>(
+            message: try await self.announceStop(
                 request: request.message,
                 context: context
             ),
@@ -1619,6 +1722,29 @@ extension WireDispatcher {
             deserializer: some GRPCCore.MessageDeserializer<WireLeaveResponse>,
             options: GRPCCore.CallOptions,
             onResponse handleResponse: @Sendable @escaping (GRPCCore.ClientResponse<WireLeaveResponse>) async throws -> Result
+        ) async throws -> Result where Result: Sendable
+
+        /// Call the "AnnounceStop" method.
+        ///
+        /// > Source IDL Documentation:
+        /// >
+        /// > Announces that the node's swarmd is about to stop.
+        ///
+        /// - Parameters:
+        ///   - request: A request containing a single `WireAnnounceStopRequest` message.
+        ///   - serializer: A serializer for `WireAnnounceStopRequest` messages.
+        ///   - deserializer: A deserializer for `WireAnnounceStopResponse` messages.
+        ///   - options: Options to apply to this RPC.
+        ///   - handleResponse: A closure which handles the response and returns its result to
+        ///       the caller. Returning from the closure will cancel the RPC if it hasn't
+        ///       already finished.
+        /// - Returns: The result of `handleResponse`.
+        func announceStop<Result>(
+            request: GRPCCore.ClientRequest<WireAnnounceStopRequest>,
+            serializer: some GRPCCore.MessageSerializer<WireAnnounceStopRequest>,
+            deserializer: some GRPCCore.MessageDeserializer<WireAnnounceStopResponse>,
+            options: GRPCCore.CallOptions,
+            onResponse handleResponse: @Sendable @escaping (GRPCCore.ClientResponse<WireAnnounceStopResponse>) async throws -> Result
         ) async throws -> Result where Result: Sendable
 
         /// Call the "PublishLogs" method.
@@ -1733,6 +1859,40 @@ extension WireDispatcher {
             )
         }
 
+        /// Call the "AnnounceStop" method.
+        ///
+        /// > Source IDL Documentation:
+        /// >
+        /// > Announces that the node's swarmd is about to stop.
+        ///
+        /// - Parameters:
+        ///   - request: A request containing a single `WireAnnounceStopRequest` message.
+        ///   - serializer: A serializer for `WireAnnounceStopRequest` messages.
+        ///   - deserializer: A deserializer for `WireAnnounceStopResponse` messages.
+        ///   - options: Options to apply to this RPC.
+        ///   - handleResponse: A closure which handles the response and returns its result to
+        ///       the caller. Returning from the closure will cancel the RPC if it hasn't
+        ///       already finished.
+        /// - Returns: The result of `handleResponse`.
+        public func announceStop<Result>(
+            request: GRPCCore.ClientRequest<WireAnnounceStopRequest>,
+            serializer: some GRPCCore.MessageSerializer<WireAnnounceStopRequest>,
+            deserializer: some GRPCCore.MessageDeserializer<WireAnnounceStopResponse>,
+            options: GRPCCore.CallOptions = .defaults,
+            onResponse handleResponse: @Sendable @escaping (GRPCCore.ClientResponse<WireAnnounceStopResponse>) async throws -> Result = { response in
+                try response.message
+            }
+        ) async throws -> Result where Result: Sendable {
+            try await self.client.unary(
+                request: request,
+                descriptor: WireDispatcher.Method.AnnounceStop.descriptor,
+                serializer: serializer,
+                deserializer: deserializer,
+                options: options,
+                onResponse: handleResponse
+            )
+        }
+
         /// Call the "PublishLogs" method.
         ///
         /// > Source IDL Documentation:
@@ -1825,6 +1985,35 @@ extension WireDispatcher.ClientProtocol {
             request: request,
             serializer: GRPCProtobuf.ProtobufSerializer<WireLeaveRequest>(),
             deserializer: GRPCProtobuf.ProtobufDeserializer<WireLeaveResponse>(),
+            options: options,
+            onResponse: handleResponse
+        )
+    }
+
+    /// Call the "AnnounceStop" method.
+    ///
+    /// > Source IDL Documentation:
+    /// >
+    /// > Announces that the node's swarmd is about to stop.
+    ///
+    /// - Parameters:
+    ///   - request: A request containing a single `WireAnnounceStopRequest` message.
+    ///   - options: Options to apply to this RPC.
+    ///   - handleResponse: A closure which handles the response and returns its result to
+    ///       the caller. Returning from the closure will cancel the RPC if it hasn't
+    ///       already finished.
+    /// - Returns: The result of `handleResponse`.
+    public func announceStop<Result>(
+        request: GRPCCore.ClientRequest<WireAnnounceStopRequest>,
+        options: GRPCCore.CallOptions = .defaults,
+        onResponse handleResponse: @Sendable @escaping (GRPCCore.ClientResponse<WireAnnounceStopResponse>) async throws -> Result = { response in
+            try response.message
+        }
+    ) async throws -> Result where Result: Sendable {
+        try await self.announceStop(
+            request: request,
+            serializer: GRPCProtobuf.ProtobufSerializer<WireAnnounceStopRequest>(),
+            deserializer: GRPCProtobuf.ProtobufDeserializer<WireAnnounceStopResponse>(),
             options: options,
             onResponse: handleResponse
         )
@@ -1924,6 +2113,39 @@ extension WireDispatcher.ClientProtocol {
             metadata: metadata
         )
         return try await self.leave(
+            request: request,
+            options: options,
+            onResponse: handleResponse
+        )
+    }
+
+    /// Call the "AnnounceStop" method.
+    ///
+    /// > Source IDL Documentation:
+    /// >
+    /// > Announces that the node's swarmd is about to stop.
+    ///
+    /// - Parameters:
+    ///   - message: request message to send.
+    ///   - metadata: Additional metadata to send, defaults to empty.
+    ///   - options: Options to apply to this RPC, defaults to `.defaults`.
+    ///   - handleResponse: A closure which handles the response and returns its result to
+    ///       the caller. Returning from the closure will cancel the RPC if it hasn't
+    ///       already finished.
+    /// - Returns: The result of `handleResponse`.
+    public func announceStop<Result>(
+        _ message: WireAnnounceStopRequest,
+        metadata: GRPCCore.Metadata = [:],
+        options: GRPCCore.CallOptions = .defaults,
+        onResponse handleResponse: @Sendable @escaping (GRPCCore.ClientResponse<WireAnnounceStopResponse>) async throws -> Result = { response in
+            try response.message
+        }
+    ) async throws -> Result where Result: Sendable {
+        let request = GRPCCore.ClientRequest<WireAnnounceStopRequest>(
+            message: message,
+            metadata: metadata
+        )
+        return try await self.announceStop(
             request: request,
             options: options,
             onResponse: handleResponse

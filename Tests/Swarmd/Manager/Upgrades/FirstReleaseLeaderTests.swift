@@ -76,6 +76,9 @@ private final class FirstReleaseLeader: WireDispatcher.SimpleServiceProtocol {
     }
 
     func leave(request: WireLeaveRequest, context: ServerContext) async throws -> WireLeaveResponse { .init() }
+    func announceStop(request: WireAnnounceStopRequest, context: ServerContext) throws -> WireAnnounceStopResponse {
+        throw RPCError(code: .unimplemented, message: "the first release has no such call")
+    }
     func publishLogs(
         request: RPCAsyncSequence<WireLogBatch, any Error>, context: ServerContext
     ) async throws -> WirePublishLogsResponse { .init() }

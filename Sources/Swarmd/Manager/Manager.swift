@@ -25,6 +25,7 @@ public struct Manager: Sendable {
     private let objects: ClusterStore
     private let dataKeys: DataKeyRing
     private let certificates: CertificateService
+    private let timeouts: Timeouts
     private let now: @Sendable () -> Timestamp
     private let logger: Logger
 
@@ -37,13 +38,14 @@ public struct Manager: Sendable {
     public init(
         nodeID: String, store: any Store, members: any StoreMembers, leadership: AsyncStream<LeadershipState>,
         dataKeys: DataKeyRing, identity: ServerIdentity, listen: HostPort, storePeers: [HostPort] = [],
-        hostNetworks: @escaping @Sendable () -> [IPv4Block] = { [] }, group: MultiThreadedEventLoopGroup, logger: Logger,
-        now: @escaping @Sendable () -> Timestamp
+        hostNetworks: @escaping @Sendable () -> [IPv4Block] = { [] }, timeouts: Timeouts = .ofThisHost,
+        group: MultiThreadedEventLoopGroup, logger: Logger, now: @escaping @Sendable () -> Timestamp
     ) throws {
         self.nodeID = nodeID
         self.members = members
         self.leadership = leadership
         self.dataKeys = dataKeys
+        self.timeouts = timeouts
         self.now = now
         self.logger = logger
         objects = ClusterStore(store)
@@ -121,7 +123,7 @@ public struct Manager: Sendable {
         // Wait until the copy includes everything that the previous leader wrote. This leader's key is newer than all of that.
         for await state in view.states() where state.revision >= fence.modRevision { break }
         guard !Task.isCancelled, let state = view.current else { return }
-        let sessions = Sessions(known: Array(state.nodes.keys), timeouts: .ofThisHost) { ContinuousClock.now }
+        let sessions = Sessions(known: Array(state.nodes.keys), timeouts: timeouts) { ContinuousClock.now }
         let orchestration = OrchestrationLoop(fence: fence, store: objects.store, view: view, now: now, logger: logger)
         let term = LeaderTerm(
             sessions: sessions, orchestration: orchestration,

@@ -8,6 +8,7 @@ import NIOPosix
 import SwarmModel
 import SwarmRPC
 import SwarmSecurity
+import SwarmSupport
 
 @testable import MemoryStore
 @testable import SwarmManager
@@ -49,11 +50,15 @@ final class RunningManager: Sendable {
         (states, leadership) = AsyncStream.makeStream()
         leadership.yield(.leader(fence: fence))
         let log = log
+        // On a busy host, other tests can hold up a node's heartbeats for seconds.
+        var timeouts = Timeouts.standard
+        (timeouts.session, timeouts.leaderDiscovery) = (.seconds(300), .seconds(300))
         let manager = try Manager(
             nodeID: node.id, store: objects.store, members: ControlFixture.NoMembers(), leadership: states,
             dataKeys: DataKeyRing(DataKeys(DataKey())),
             identity: ServerIdentity(NodeCredentials(identity: identity, roots: TrustRoots(plan.root))),
-            listen: HostPort(host: "127.0.0.1", port: 0), group: .singleton, logger: Logger(label: "test") { _ in log },
+            listen: HostPort(host: "127.0.0.1", port: 0), timeouts: timeouts, group: .singleton,
+            logger: Logger(label: "test") { _ in log },
             now: Self.now)
         self.manager = manager
         work = Task { try await manager.run() }

@@ -68,6 +68,7 @@ extension ClusterNode {
     public func hasLeader() -> Bool { state.hasSession }
 
     public func requireLeader(toJoin network: String) async throws {
+        guard !state.hasSession else { return }
         guard state.isFaithful else { return logger.notice("\(Kindness.containerWithoutLeader)") }
         if case .locked = state { throw APIError(500, "invalid cluster node while attaching to network") }
         let end = ContinuousClock.now + .seconds(20)

@@ -140,7 +140,8 @@ import Testing
         var monitor = NodeMonitor(known: [], timeouts: .emulated, now: start)
         monitor.heartbeatPeriod = period
         for (session, id) in ["cut", "upgraded"].enumerated() { monitor.open(id, session: UInt64(session), now: start) }
-        monitor.close("upgraded", session: 1, now: start, isUpgrading: true)
+        for id in ["cut", "upgraded"] { monitor.expect(.upgrade, of: id) }
+        monitor.close("upgraded", session: 1, now: start)
         #expect(monitor.takeSilent(now: seconds(4.25)).isEmpty)
         #expect(monitor.takeSilent(now: seconds(4.5)).map(\.id) == (period == nil ? [] : ["cut"]))
     }
@@ -149,16 +150,30 @@ import Testing
         var monitor = NodeMonitor(known: [], timeouts: timeouts, now: start)
         monitor.heartbeatPeriod = .seconds(5)
         monitor.open("a", session: 1, now: start)
-        monitor.expectStop(of: "a")
+        monitor.expect(.stop, of: "a")
         #expect(monitor.takeSilent(now: start).map(\.id) == ["a"])
         var down: Double?
         for time in stride(from: 0.25, through: 16, by: 0.25) {
-            if time < 5 { #expect(monitor.recordMessage(from: "a", session: 1, now: seconds(time)) == false) }
+            if time < 4 { #expect(monitor.recordMessage(from: "a", session: 1, now: seconds(time)) == false) }
             if monitor.check(now: seconds(time)) == ["a"] { down = time }
         }
         #expect(down == 15)
         monitor.open("a", session: 2, now: seconds(16))
         #expect(monitor.takeSilent(now: seconds(16)).isEmpty)
+    }
+
+    @Test func `an announcement that arrives during the next session does not fail the node`() {
+        var monitor = NodeMonitor(known: [], timeouts: timeouts, now: start)
+        monitor.heartbeatPeriod = .seconds(5)
+        monitor.open("a", session: 2, now: start)
+        monitor.expect(.stop, of: "a")
+        var returns: [Double] = []
+        for time in stride(from: 0.25, through: 20, by: 0.25) {
+            if monitor.recordMessage(from: "a", session: 2, now: seconds(time)) { returns.append(time) }
+            #expect(monitor.check(now: seconds(time)).isEmpty)
+            _ = monitor.takeSilent(now: seconds(time))
+        }
+        #expect(returns == [4.5])
     }
 }
 
@@ -175,7 +190,8 @@ private final class RegularlyCheckedMonitor {
 
     func open(_ id: String, session: UInt64, now: ContinuousClock.Instant) { monitor.open(id, session: session, now: now) }
     func close(_ id: String, session: UInt64, now: ContinuousClock.Instant, isUpgrading: Bool = false) {
-        monitor.close(id, session: session, now: now, isUpgrading: isUpgrading)
+        if isUpgrading { monitor.expect(.upgrade, of: id) }
+        monitor.close(id, session: session, now: now)
     }
     func recordMessage(from id: String, session: UInt64, now: ContinuousClock.Instant) -> Bool {
         monitor.recordMessage(from: id, session: session, now: now)

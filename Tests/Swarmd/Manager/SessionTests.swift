@@ -103,13 +103,13 @@ import Testing
         let sessions = Sessions(known: [], timeouts: .standard) { instant.withLock { $0 } }
         // An announcement holds for one session.
         _ = sessions.open("upgraded before", send: { _ in }) {}
-        sessions.expectUpgrade(of: "upgraded before")
+        sessions.expect(.upgrade, of: "upgraded before")
         for node in ["announced", "old", "stopped", "upgraded before"] {
             let session = sessions.open(node, send: { _ in }) {}
             var report = NodeReport(description: SwarmNode.Description(), isServing: false)
             report.versions = node == "old" ? SupportedVersions(1, 1) : .ofThisRelease
             sessions.recordReport(report, from: node, address: nil)
-            if node == "announced" { sessions.expectUpgrade(of: node) }
+            if node == "announced" { sessions.expect(.upgrade, of: node) }
             sessions.close(node, session: session)
         }
         for step in 1...Int(.seconds(10) / NodeMonitor.checkInterval) {
@@ -120,6 +120,19 @@ import Testing
         var failed: Set<String> = []
         for await updates in sessions.updates { failed.formUnion(updates.filter { $0.state == .failed }.map(\.node)) }
         #expect(failed == ["stopped", "upgraded before"])
+    }
+
+    @Test func `a last report does not make a stopping node ready again`() async {
+        let start = ContinuousClock.now
+        let sessions = Sessions(known: [], timeouts: .standard) { start }
+        _ = sessions.open("a", send: { _ in }) {}
+        sessions.expect(.stop, of: "a")
+        sessions.check(at: Timestamp(nanoseconds: 0))
+        sessions.recordReport(NodeReport(description: SwarmNode.Description(), isServing: false), from: "a", address: nil)
+        sessions.finish()
+        var states: [NodeUpdate.State] = []
+        for await updates in sessions.updates { states += updates.map(\.state) }
+        #expect(states == [.silent])
     }
 
     @Test func `a node without its engine stays down when its messages return`() async {

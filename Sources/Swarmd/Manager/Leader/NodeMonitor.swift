@@ -13,6 +13,14 @@ struct NodeMonitor: Sendable {
     /// Interval between calls of `check`.
     static let checkInterval = max(Timeouts.ofThisHost.leaderCheck, .milliseconds(250))
 
+    /// The reason why a node's session is about to end.
+    enum Departure {
+        /// Its swarmd is being replaced. The node gets more time to reconnect, so that it keeps its tasks.
+        case upgrade
+        /// The node counts as silent at once, and its last messages do not delay its failure.
+        case stop
+    }
+
     private struct Presence {
         /// Nil while the node is disconnected.
         var session: UInt64?
@@ -24,8 +32,9 @@ struct NodeMonitor: Sendable {
         var heard: ContinuousClock.Instant?
         var isSilent = false
         var isDown = false
-        var isUpgrading = false
-        var isStopping = false
+        var departure: Departure?
+
+        var isUpgrading: Bool { session == nil && departure == .upgrade }
     }
 
     /// Nodes send a message every second, whatever the period is.
@@ -53,7 +62,12 @@ struct NodeMonitor: Sendable {
     ///
     /// - Returns: true if the node had been silent or down.
     mutating func recordMessage(from id: String, session: UInt64, now: ContinuousClock.Instant) -> Bool {
-        guard var presence = nodes[id], presence.session == session, !presence.isStopping else { return false }
+        guard var presence = nodes[id], presence.session == session else { return false }
+        if presence.departure == .stop {
+            guard now >= presence.deadline else { return false }
+            // No stop takes this long, so the announcement was a late one of the node's former process.
+            presence.departure = nil
+        }
         let wasAway = presence.isDown || presence.isSilent
         (presence.isDown, presence.isSilent, presence.heard) = (false, false, now)
         presence.updated = now
@@ -62,18 +76,21 @@ struct NodeMonitor: Sendable {
         return wasAway
     }
 
-    /// - Parameter isUpgrading: true if the node's swarmd is being replaced. It gets more time, so that it keeps its tasks.
-    mutating func close(_ id: String, session: UInt64, now: ContinuousClock.Instant, isUpgrading: Bool = false) {
+    mutating func close(_ id: String, session: UInt64, now: ContinuousClock.Instant) {
         guard var presence = nodes[id], presence.session == session else { return }
         presence.session = nil
         presence.updated = now
-        presence.isUpgrading = isUpgrading && now < presence.deadline
+        if now >= presence.deadline { presence.departure = nil }
         presence.deadline = presence.isUpgrading ? now + timeouts.upgrade : min(presence.deadline, now + timeouts.reconnection)
         nodes[id] = presence
     }
 
-    /// Lets a node count as silent until its next session. Its further messages do not delay its failure.
-    mutating func expectStop(of id: String) { nodes[id]?.isStopping = true }
+    /// Records why a node's present session will end.
+    mutating func expect(_ departure: Departure, of id: String) {
+        if nodes[id]?.session != nil { nodes[id]?.departure = departure }
+    }
+
+    func isStopping(_ id: String) -> Bool { nodes[id]?.departure == .stop }
 
     /// Expects a new node to connect.
     mutating func expect(_ id: String, now: ContinuousClock.Instant) {
@@ -124,7 +141,7 @@ struct NodeMonitor: Sendable {
     }
 
     private func hasFallenSilent(_ presence: Presence, now: ContinuousClock.Instant) -> Bool {
-        if presence.isStopping || presence.deadline <= now { return true }
+        if presence.departure == .stop || presence.deadline <= now { return true }
         guard heartbeatPeriod != nil, !presence.isUpgrading, let heard = presence.heard else { return false }
         return heard + Timeouts.gossip <= now
     }

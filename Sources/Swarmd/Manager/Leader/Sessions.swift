@@ -43,12 +43,6 @@ final class Sessions: Sendable {
         /// The role and managers that the node knows.
         var sent: DesiredNodeState?
         var report: (contents: NodeReport, sender: IPAddress?)?
-        var hasAnnouncedUpgrade = false
-
-        /// True if the session probably ends for an upgrade. Releases with older swarm versions may not announce theirs.
-        var endsForUpgrade: Bool {
-            hasAnnouncedUpgrade || report.map { $0.contents.versions.newest < SupportedVersions.ofThisRelease.newest } == true
-        }
     }
 
     /// The maximum number of nodes to write in one transaction.
@@ -106,17 +100,12 @@ final class Sessions: Sendable {
     func close(_ node: String, session: UInt64) {
         inner.withLock { inner in
             inner.ends[session] = nil
-            let isUpgrading = inner.outbound[node]?.endsForUpgrade == true
             if inner.outbound[node]?.session == session { inner.outbound[node] = nil }
-            inner.monitor.close(node, session: session, now: now(), isUpgrading: isUpgrading)
+            inner.monitor.close(node, session: session, now: now())
         }
     }
 
-    /// Gives a node the time for an upgrade when its present session ends.
-    func expectUpgrade(of node: String) { inner.withLock { $0.outbound[node]?.hasAnnouncedUpgrade = true } }
-
-    /// Lets a node count as silent for the rest of its present session.
-    func expectStop(of node: String) { inner.withLock { $0.monitor.expectStop(of: node) } }
+    func expect(_ departure: NodeMonitor.Departure, of node: String) { inner.withLock { $0.monitor.expect(departure, of: node) } }
 
     func recordMessage(from node: String, session: UInt64) {
         update { inner in
@@ -133,6 +122,10 @@ final class Sessions: Sendable {
     func recordReport(_ report: NodeReport, from node: String, address: IPAddress?) {
         update { inner in
             inner.outbound[node]?.report = (report, address)
+            // The report would make the node ready again.
+            if inner.monitor.isStopping(node), report.failure.isEmpty { return }
+            // Releases with older swarm versions may not announce their upgrade.
+            if report.versions.newest < SupportedVersions.ofThisRelease.newest { inner.monitor.expect(.upgrade, of: node) }
             inner.updates.add(report, from: address, of: node)
         }
     }

@@ -123,7 +123,7 @@ struct DispatcherService: WireDispatcher.SimpleServiceProtocol {
 
     func announceStop(request: WireAnnounceStopRequest, context: ServerContext) throws -> WireAnnounceStopResponse {
         let (peer, term) = try caller(context)
-        if request.isUpgrade { term.sessions.expectUpgrade(of: peer.nodeID) } else { term.sessions.expectStop(of: peer.nodeID) }
+        term.sessions.expect(request.isUpgrade ? .upgrade : .stop, of: peer.nodeID)
         return WireAnnounceStopResponse()
     }
 

@@ -1,29 +1,46 @@
-"""Tests how scripts/bench/survival compares reports that exist already."""
+"""Tests scripts/bench/survival in a copy of the checkout, whose `lab` prints prepared reports."""
 
 import json
+import shutil
 from pathlib import Path
 
 import pytest
 from harness import sh
 
-BENCH = Path(__file__).resolve().parents[2] / "scripts/bench/survival"
+BENCH = "scripts/bench/survival"
+FILES = {
+    "scripts/in-testbed": 'exec "$@"',
+    "bin/lab": 'for word; do case $word in --orchestrator=*) echo "${word#*=}" >>runs; cat "${word#*=}.json" ;; esac; done',
+    "bin/swarmd": "",
+    "Tests/Survival/shop/compose.yaml": "",
+    BENCH: "",
+}
 
 
 @pytest.fixture(autouse=True)
-def docker(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def checkout(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for name, text in FILES.items():
+        file = tmp_path / name
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(f"#!/bin/sh\n{text}\n")
+        file.chmod(0o755)
+    shutil.copy(Path(__file__).resolve().parents[2] / BENCH, tmp_path / BENCH)
     monkeypatch.chdir(tmp_path)
-    write("engine")
+    monkeypatch.delenv("SWARMLAB_SWARMD", raising=False)
+    for orchestrator in ("engine", "swarmd"):
+        write(orchestrator)
 
 
 def write(orchestrator: str, change: str = "replicas: 2", **trial: object) -> None:
     trials = [{"id": "kill:web", "verdict": "survived", "outage": 30, **trial}]
-    Path(f"{orchestrator}.json").write_text(json.dumps({"options": [], "trials": trials, "advice": [{"service": "web", "change": change}]}))
+    swarm = {"orchestrator": orchestrator, "light": False, "faithful": True}
+    Path(f"{orchestrator}.json").write_text(json.dumps({**swarm, "trials": trials, "advice": [{"service": "web", "change": change}]}))
 
 
 @pytest.mark.parametrize("outage", [20, 30, 39.9])
 def test_an_outage_within_a_third_passes(outage: float) -> None:
     write("swarmd", outage=outage)
-    assert "Differences: 0." in sh(f"{BENCH} --folder .")
+    assert "Differences: 0." in sh(BENCH)
 
 
 @pytest.mark.parametrize(
@@ -39,14 +56,32 @@ def test_an_outage_within_a_third_passes(outage: float) -> None:
 )
 def test_a_difference_fails(key: str, value: str, remark: str) -> None:
     write("swarmd", **{key: value})
-    assert remark in sh(f"{BENCH} --folder .", fails=True)
+    assert remark in sh(BENCH, fails=True)
 
 
 def test_an_error_on_both_sides_is_no_agreement() -> None:
     for orchestrator in ("engine", "swarmd"):
         write(orchestrator, verdict="error")
-    assert "no result" in sh(f"{BENCH} --folder .", fails=True)
+    assert "no result" in sh(BENCH, fails=True)
 
 
-def test_a_report_with_other_options_is_refused() -> None:
-    assert "other options" in sh(f"{BENCH} --folder . --no-advice", fails=True)
+@pytest.mark.parametrize(
+    ("command", "repeated"),
+    [
+        (BENCH, []),
+        (f"echo >>bin/swarmd; {BENCH}", ["swarmd"]),
+        (f"echo >>bin/lab; {BENCH}", ["engine", "swarmd"]),
+        (f"{BENCH} --no-advice", ["engine", "swarmd"]),
+    ],
+)
+def test_only_an_outdated_report_is_measured_again(command: str, repeated: list[str]) -> None:
+    sh(f"{BENCH}; {command}")
+    assert Path("runs").read_text().split() == ["engine", "swarmd", *repeated]
+
+
+@pytest.mark.parametrize(
+    ("edit", "message"),
+    [("s/false/true/", "virtual machines"), ("s/true/false/", "faithful"), ("s/}$//", "damaged"), ("s/trials//", "damaged")],
+)
+def test_an_unsuitable_report_is_refused(edit: str, message: str) -> None:
+    assert message in sh(f"sed -i '{edit}' swarmd.json; {BENCH}", fails=True)

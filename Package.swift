@@ -229,12 +229,12 @@ let package = Package(
             name: "SwarmAgent",
             dependencies: [
                 "DockerAPIClient", "SwarmSecurity", "SwarmModel", "SwarmRPC", "SwarmSupport", "NameService", "Netlink",
-                "NFTables", "GoTemplate", "CMount", "CFanotify", "DockerAPI", "IPAddresses", "Processes",
+                "NFTables", "GoTemplate", "CMount", "CSystemCalls", "DockerAPI", "IPAddresses", "Processes",
                 .product(name: "NIOHTTP1", package: "swift-nio"),
             ] + nio + logging,
             path: "Sources/Swarmd/Agent", resources: scripts, swiftSettings: settings),
         .systemLibrary(name: "CMount", path: "Sources/Swarmd/CMount"),
-        .systemLibrary(name: "CFanotify", path: "Sources/Swarmd/CFanotify"),
+        .systemLibrary(name: "CSystemCalls", path: "Sources/Swarmd/CSystemCalls"),
         .target(
             name: "NameService", dependencies: ["SwarmModel", "IPAddresses"] + nio + logging,
             path: "Sources/Swarmd/Network/NameService",

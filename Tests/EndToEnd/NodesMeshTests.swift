@@ -146,6 +146,24 @@ struct NodesMeshTests {
         }
     }
 
+    /// The engine learns of an exit from the container's shim, which the test holds.
+    @Test(arguments: Orchestrator.swarmdOnly)
+    func `requests avoid a task that has crashed before the engine reports it`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
+        let (manager, worker) = (cluster[1], cluster[2])
+        try await manager.sh("docker service create -q --name web --mode global -p 8080:80 whoami")
+        try await eventually("both tasks answer") { try await manager.answers("http://127.0.0.1:8080/", 4).count == 2 }
+        let process = try await worker.sh("docker inspect -f '{{.State.Pid}}' \(worker.container(of: "web"))")
+        let shim = try await worker.sh("ps -o ppid= \(process)")
+        try await worker.sh("kill -STOP \(shim) && kill -KILL \(process)")
+        for host in cluster.hosts {
+            try await eventually("\(host.name) avoids it") { try await host.answers("http://127.0.0.1:8080/", 4).count == 1 }
+        }
+        #expect(try await manager.sh("docker service ps -q web | wc -l") == "2")
+        try await worker.sh("kill -CONT \(shim)")
+        try await eventually("it has failed") { try await manager.sh("docker service ps --no-trunc web").contains("exit (137)") }
+    }
+
     /// Stops with the engine in the original, so this applies to swarmd only.
     @Test(arguments: Orchestrator.swarmdOnly)
     func `no request fails while managers fail`(_ orchestrator: Orchestrator) async throws {

@@ -48,7 +48,8 @@ public struct Timeouts: Sendable {
         engineCheck: .seconds(5), engineDescription: .seconds(60))
 
     /// The time after which Docker's nodes send no new connections to one that is silent. It is the same on emulated processors.
-    public static let gossip: Duration = .milliseconds(4500)
+    /// A shorter `session` ends the wait earlier.
+    public static let gossip: Duration = .milliseconds(5500)
 
     public static let ofThisHost = HostProcessor.isEmulated ? emulated : standard
 }

@@ -142,8 +142,8 @@ import Testing
         for (session, id) in ["cut", "upgraded"].enumerated() { monitor.open(id, session: UInt64(session), now: start) }
         for id in ["cut", "upgraded"] { monitor.expect(.upgrade, of: id) }
         monitor.close("upgraded", session: 1, now: start)
-        #expect(monitor.takeSilent(now: seconds(4.25)).isEmpty)
-        #expect(monitor.takeSilent(now: seconds(4.5)).map(\.id) == (period == nil ? [] : ["cut"]))
+        #expect(monitor.takeSilent(now: seconds(5.25)).isEmpty)
+        #expect(monitor.takeSilent(now: seconds(5.5)).map(\.id) == (period == nil ? [] : ["cut"]))
     }
 
     @Test func `a node that has announced its stop is silent at once, until its next session`() {

@@ -16,6 +16,7 @@ actor TaskRunner {
     private var health: ContainerEvent.Kind?
     private var cause: String?
     private var pulling: Pull?
+    private var processWatch: ProcessWatch?
     /// True after the first attempt to start the container. The response may have been lost.
     private var hasRequestedStart = false
     /// True once new connections to the task are blocked.
@@ -317,7 +318,18 @@ extension TaskRunner {
     func watch() async throws {
         if try await handleExit() { return }
         if health == .unhealthy { return try await stopUnhealthy() }
+        if processWatch == nil, !task.networks.isEmpty, let process = stateMachine.status.container?.pid {
+            processWatch = ProcessWatch(process, of: container) { [weak self] in Task { await self?.processEnded() } }
+        }
         await waitForChange()
+    }
+
+    /// Takes a task that has crashed out of load balancing, before the engine knows its exit status.
+    private func processEnded() async {
+        guard stateMachine.status.state == .running, !hasDrained, !isDetached else { return }
+        stateMachine.handle(.lostProcess(container: container))
+        signal()
+        await context.networks.drain(task.id)
     }
 
     private func stopUnhealthy() async throws {

@@ -30,6 +30,8 @@ struct TaskStateMachine: Sendable, Equatable {
         case starting(container: String, pid: Int)
         /// The container runs, and is healthy.
         case running(container: String, pid: Int, ports: [PortConfig]?)
+        /// The container's first process has ended, but its exit status is not known yet.
+        case lostProcess(container: String)
         /// The container has ended by itself. `cause` tells more than the exit code.
         case exited(container: String, code: Int, cause: String?)
         /// The container was stopped on request, or never existed.
@@ -75,6 +77,7 @@ struct TaskStateMachine: Sendable, Equatable {
             setContainer(container, pid: pid)
             status.ports = ports
             move(to: .running, "started")
+        case .lostProcess(let container): setContainer(container)
         case .exited(let container, let code, let cause):
             guard !status.state.isTerminal else { return }
             setContainer(container, code: code)

@@ -190,7 +190,8 @@ public struct EndpointAssignment: Codable, Sendable, Equatable {
     ///   - node: The task's node; nil if it is unknown.
     ///   - isNodeReady: True if managers receive the node's heartbeats.
     public init(_ task: TaskRecord, _ attachment: TaskRecord.Attachment, on node: NodeFacts?, isNodeReady: Bool) {
-        let isReady = task.status.state == .running && !task.isStoppedContainer && task.desiredState <= .complete && isNodeReady
+        let isReady =
+            task.status.state == .running && task.status.container?.pid != 0 && task.desiredState <= .complete && isNodeReady
         // Aliases of other endpoints do not resolve.
         let hostnames = isReady ? node.map(task.hostnames) ?? [] : []
         self.init(

@@ -1,4 +1,4 @@
-import CFanotify
+import CSystemCalls
 import Dispatch
 import FoundationEssentials
 import Glibc
@@ -121,7 +121,7 @@ final class ResolverGate: Sendable {
         }
     }
 
-    private static func controlGroups(of process: Int) -> String {
+    static func controlGroups(of process: Int) -> String {
         (try? String(contentsOfFile: "/proc/\(process)/cgroup", encoding: .utf8)) ?? ""
     }
 }

@@ -1,2 +1,0 @@
-// Permission to open files, which the Glibc module leaves out.
-#include <sys/fanotify.h>

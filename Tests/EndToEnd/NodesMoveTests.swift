@@ -21,6 +21,7 @@ struct NodesMoveTests {
                     == "10.77.0.\(host.number + 30) 10.77.0.\(host.number + 30):2377"
             }
         }
+        #expect(try await cluster[1].hasBeenKind("its address had changed"))
         // Every manager knows the new addresses, so the ones that stayed may now go.
         for host in cluster.hosts {
             try await eventually("\(host.name) knows where the managers are") {
@@ -140,7 +141,7 @@ struct NodesMoveTests {
 
 extension Host {
     /// Replaces the host's address in the environment's network.
-    fileprivate func move(to number: Int) async throws {
+    func move(to number: Int) async throws {
         try await sh(
             "ip -4 addr flush dev eth0 && ip addr add 10.77.0.\(number)/24 dev eth0 && ip route replace default via 10.77.0.1")
     }

@@ -22,6 +22,10 @@ public enum Kindness: Sendable, CustomStringConvertible {
     case zeroGenericUnits
     case liveRestore
     case containerWithoutLeader
+    case idleConnection
+    case flushedFirewall
+    case adaptedMTU
+    case managerWithNewAddress
 
     public var description: String { "more forgiving than Docker: \(comparison)" }
 
@@ -61,6 +65,14 @@ public enum Kindness: Sendable, CustomStringConvertible {
         case .liveRestore: "an engine with live-restore was part of a swarm. Docker refuses that"
         case .containerWithoutLeader:
             "a container started in a swarm network while its node had no leader. Docker needs a quorum and an unlocked manager"
+        case .idleConnection:
+            "a connection to a service stayed open after 15 minutes without a packet. Docker resets it at its next use"
+        case .flushedFirewall:
+            "published ports worked after a node's firewall was flushed. With Docker, they fail there until the engine restarts"
+        case .managerWithNewAddress:
+            "a manager kept its vote after its address had changed. Docker loses that vote, and the quorum if it was needed"
+        case .adaptedMTU:
+            "an overlay network got a smaller MTU to fit the node's interface. Docker assumes 1500 bytes between nodes"
         }
     }
 }

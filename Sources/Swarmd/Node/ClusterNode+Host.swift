@@ -7,7 +7,8 @@ extension ClusterNode {
     func followHost() async {
         while !Task.isCancelled {
             try? await Task.sleep(for: .seconds(5))
-            guard !Task.isCancelled, case .active(let node) = state, await node.record.membership.hasMoved() else { continue }
+            guard !Task.isCancelled, case .active(let node) = state else { continue }
+            guard await node.record.membership.hasMoved() || hasLostAddress else { continue }
             interruptManagerStart()
             await operations.with { await self.useNewAddress() }
         }
@@ -15,9 +16,19 @@ extension ClusterNode {
 
     /// Saves the host's new address in a membership.
     ///
-    /// - Returns: the new membership; nil if the address is unchanged.
+    /// - Returns: the new membership; nil if the address is unchanged, or if this manager has to keep its former one.
     func saveAddressChange(of membership: Membership) throws -> Membership? {
-        guard let moved = membership.moved(to: .current()) else { return nil }
+        let moved = membership.moved(to: .current())
+        let concernsQuorum = moved != nil && membership.hasStore && membership.managers.count > 1
+        let isLost = concernsQuorum && membership.isFaithful == true
+        if isLost, !hasLostAddress {
+            logger.error(
+                "this manager has lost its vote with its address: give the address back, or demote the node and promote it again",
+                metadata: ["address": "\(membership.advertiseAddress)"])
+        }
+        hasLostAddress = isLost
+        guard let moved, !isLost else { return nil }
+        if concernsQuorum { logger.notice("\(Kindness.managerWithNewAddress)") }
         try files.save(moved)
         logger.notice(
             "this node has a new address",
@@ -32,6 +43,9 @@ extension ClusterNode {
                 state.updateNode { $0.record.membership = moved }
                 // The store and the management server read their addresses only when they start.
                 await stopManager()
+                report()
+            } else if hasLostAddress, node.runningManager != nil {
+                await stopManager(namingSuccessor: false)
                 report()
             }
         } catch {

@@ -13,7 +13,7 @@ extension ClusterNode {
     /// Starts the node's manager in the background, unless it runs or the node has none. The attempts last until other managers are there.
     func startManager() {
         guard case .active(let node) = state, case .stopped = node.manager, node.record.role == .manager,
-            node.record.membership.hasStore
+            node.record.membership.hasStore, !hasLostAddress
         else { return }
         let starting = Task(executorPreference: Task.executor) { await self.startManagerWithRetries() }
         state.updateNode { $0.manager = .starting(starting) }

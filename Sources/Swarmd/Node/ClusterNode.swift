@@ -75,6 +75,8 @@ public actor ClusterNode {
     private let checkEngine: @Sendable () async -> Bool
 
     var state = MembershipState.inactive
+    /// True while this manager of a faithful swarm lacks the address at which the others know it. Its store does not run meanwhile.
+    var hasLostAddress = false
     private var description = SwarmNode.Description()
     private var hasEngineFailed = false
     /// The reason why the engine cannot be in the swarm, as last reported.

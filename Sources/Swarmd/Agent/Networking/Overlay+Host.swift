@@ -24,7 +24,7 @@ extension Overlay {
         nodeID: String, engineSocket: String, file: String, routerNamespace: String, tunnelKey: TunnelKey?,
         hostAddresses: @escaping @Sendable () -> [IPv4Address], group: any EventLoopGroup, logger: Logger
     ) throws -> Overlay {
-        let links = try LinkLayer(nodeID: nodeID)
+        let links = try LinkLayer(nodeID: nodeID, logger: logger)
         let flows = try ConntrackConnection()
         let transactions = LocalTransactionTracker(isComplete: true)
         let nft = NFTCommand(transactions: transactions)
@@ -47,8 +47,11 @@ extension Overlay {
             nodeID: nodeID, server: NameServer(on: group.next(), port: Int(NameLayer.port), logger: logger),
             logger: logger, engineServers: { EngineOptions.ofThisHost().nameservers })
         let gateway = GatewayLayer(nodeID: nodeID, namespace: routerNamespace, links: try LinkTable(), nft: nft, logger: logger)
+        // Its own socket, because it lists connections on another thread, and may take long.
+        let idle = IdleConnectionLayer(flows: try ConntrackConnection(), logger: logger)
         return Overlay(
-            encryption: EncryptionLayer(links: links, key: tunnelKey), layers: [links, balancing, gateway, names, fastPath],
+            encryption: EncryptionLayer(links: links, key: tunnelKey),
+            layers: [links, balancing, gateway, names, fastPath, idle],
             externalChanges: { monitor.changes { $0.needsRepair(ignoring: transactions) } },
             engine: EngineClient(socket: engineSocket, group: group), file: NetworksFile(path: file, logger: logger),
             mtu: { await links.mtu(of: $0, in: $1) }, hostAddresses: hostAddresses,
@@ -97,7 +100,8 @@ extension NetlinkChange {
         case .address(_, let isRemoved), .neighbour(_, let isRemoved), .forwarding(_, let isRemoved): return isRemoved
         case .ruleset(let change):
             return !transactions.consume(change.process)
-                && ["\(BalancingRules.none.name)", "\(GatewayRules.none.name)", "filter"].contains(where: change.tables.contains)
+                && ["\(BalancingRules.none.name)", "\(GatewayRules.none.name)", "filter", "nat"].contains(
+                    where: change.tables.contains)
         case .missed:
             transactions.reset()
             return true
@@ -110,11 +114,9 @@ extension StaleFlows {
     func remove(from flows: ConntrackConnection) throws {
         let destinations = Set(destinations.map { IPAddress($0) })
         let virtualIPs = Set(virtualIPs.map { IPAddress($0) })
-        let udp = UInt8(IPPROTO_UDP)
-        for connection in try flows.connections(transport: udp) where connection.original.transport == udp {
-            let isTranslated = connection.reply.source != connection.original.destination
+        for connection in try flows.connections(transport: UInt8(IPPROTO_UDP)) {
             if destinations.contains(connection.reply.source)
-                || !isTranslated
+                || !connection.isTranslated
                     && (virtualIPs.contains(connection.original.destination)
                         || ports.contains(connection.original.destinationPort))
             {

@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Processes
 
-/// Reads and changes the table `filter` of iptables, for the few rules that must be part of chains owned by other programs.
+/// Reads iptables and changes its table `filter`, for the few rules that must be part of chains owned by other programs.
 public struct IPTablesCommand: Sendable {
     private let list: FilterProgram
     private let restore: FilterProgram
@@ -13,8 +13,8 @@ public struct IPTablesCommand: Sendable {
     }
 
     /// Returns the lines of `iptables -S`.
-    public func rules() async throws -> [String] {
-        String(decoding: try await run(list, ["-S"]), as: UTF8.self).split(separator: "\n").map(String.init)
+    public func rules(in table: String = "filter") async throws -> [String] {
+        String(decoding: try await run(list, ["-t", table, "-S"]), as: UTF8.self).split(separator: "\n").map(String.init)
     }
 
     /// Applies commands such as `-D FORWARD -j DROP` in one transaction.

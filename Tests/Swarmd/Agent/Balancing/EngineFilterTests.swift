@@ -3,6 +3,15 @@ import Testing
 @testable import SwarmAgent
 
 struct EngineFilterTests {
+    @Test(arguments: [
+        ("DROP", "DOCKER-FORWARD", "DOCKER", true), ("ACCEPT", "SWARMD", "DOCKER", true), ("DROP", "SWARMD", "DOCKER", false),
+        ("DROP", "DOCKER-USER", "DOCKER", false), ("DROP", "DOCKER-FORWARD", "REDIRECT", false),
+    ])
+    func `a flush counts if it would close Docker's ports`(policy: String, forward: String, prerouting: String, isOpen: Bool) {
+        let filter = EngineFilter(["-P FORWARD \(policy)", "-A FORWARD -j \(forward)"])
+        #expect(filter.hasEngineRules(translation: ["-A PREROUTING -m addrtype --dst-type LOCAL -j \(prerouting)"]) == isOpen)
+    }
+
     private static let own = [
         "-A INPUT -j SWARMD-INPUT", "-A SWARMD -o swb-+ -j ACCEPT",
         "-A SWARMD -i swb-+ -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT",

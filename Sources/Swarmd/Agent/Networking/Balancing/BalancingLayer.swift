@@ -9,6 +9,8 @@ import SwarmSupport
 ///
 /// Each change replaces the rules in one transaction, so no packet sees half of them. Call `apply` again after an interface has
 /// joined a bridge, or if another program has removed the rules.
+///
+/// In a faithful swarm, published ports are closed while the engine's own rules are missing. Docker loses its ports in the same flush.
 actor BalancingLayer: NetworkLayer {
     private let nodeID: String
     private let nft: NFTCommand
@@ -29,6 +31,9 @@ actor BalancingLayer: NetworkLayer {
     private var engineRulesUpdates = Turns()
     /// True until the engine's chains have been checked once.
     private var engineRulesAreUnknown = true
+    /// True if another program has removed the engine's rules. Nil until they have been seen, because an engine need not have any.
+    private var isFlushed: Bool?
+    private var flushRecord: Task<Void, any Error>?
 
     /// - Parameters:
     ///   - interfaces: the sysfs folder of network interfaces.
@@ -58,8 +63,10 @@ actor BalancingLayer: NetworkLayer {
         // can bind them in between.
         reservations.reserve(ports)
         let input = RuleInput(networks, nodeID: nodeID)
-        let table = BalancingRules(input, occupied: reservations.occupied, shared: reservations.shared).table
-        let next = StaleFlows.Destinations(input, occupied: reservations.occupied)
+        let wasFlushed = isFlushed == true
+        let closed = wasFlushed && input.isFaithful ? ports : reservations.occupied
+        let table = BalancingRules(input, occupied: closed, shared: reservations.shared).table
+        let next = StaleFlows.Destinations(input, occupied: closed)
         let earlier = applied
         applied = nil
         try await nft.put(table, after: earlier)
@@ -72,6 +79,22 @@ actor BalancingLayer: NetworkLayer {
         let stale = StaleFlows(from: destinations, to: next)
         destinations = next
         if !stale.isEmpty { await removeFlows(stale) }
+        recordFlush(isFlushed == true && !ports.isEmpty, isFaithful: input.isFaithful)
+        if input.isFaithful, wasFlushed != (isFlushed == true) { try await apply(networks) }
+    }
+
+    /// Logs a flush once, if it lasts. An engine that starts removes its own rules for a moment.
+    private func recordFlush(_ concernsPorts: Bool, isFaithful: Bool) {
+        guard concernsPorts else {
+            flushRecord.take()?.cancel()
+            return
+        }
+        guard flushRecord == nil else { return }
+        flushRecord = Task { [logger] in
+            try await Task.sleep(for: Timeouts.ofThisHost.connection)
+            guard isFaithful else { return logger.notice("\(Kindness.flushedFirewall)") }
+            logger.warning("published ports are closed, because the engine's iptables rules were removed: restart Docker")
+        }
     }
 
     /// Puts the rules before those of a new network, without waiting for the kernel's report. iptables-legacy sends none.
@@ -82,6 +105,7 @@ actor BalancingLayer: NetworkLayer {
 
     func removeAll() async {
         (applied, returnRules) = (nil, nil)
+        flushRecord.take()?.cancel()
         do {
             try await nft.apply(BalancingRules.none.script + ReturnRules.none.script)
         } catch {
@@ -127,8 +151,11 @@ actor BalancingLayer: NetworkLayer {
     private func repairEngineRules() async {
         do {
             let ensure = {
-                try await self.iptables.apply(EngineFilter(self.iptables.rules()).repair)
-                return true
+                let filter = try await EngineFilter(self.iptables.rules())
+                try await self.iptables.apply(filter.repair)
+                let hasRules = try await filter.hasEngineRules(translation: self.iptables.rules(in: "nat"))
+                if hasRules || self.isFlushed != nil { self.isFlushed = !hasRules }
+                return self.isFlushed != true
             }
             _ = try await engineRulesAreUnknown ? ensure() : transactions.areIntact("iptables", check: ensure)
             engineRulesAreUnknown = false

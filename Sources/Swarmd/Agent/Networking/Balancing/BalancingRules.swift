@@ -121,15 +121,17 @@ extension BalancingRules {
             // A connection over IPv6, which curl tries first for localhost, would use up a task's turn.
             "meta nfproto ipv4 fib daddr type local meta l4proto . th dport vmap @published",
         ]
+        // Docker resets a connection that it has forgotten. Connection tracking would take it up again in its middle.
+        let forgotten: [FilterText] = input.isFaithful ? ["tcp flags & (syn | ack) != syn accept"] : []
         return [
             Chain(
                 "prerouting", hook: "nat hook prerouting priority dstnat - 1",
-                rules: [
+                rules: forgotten + [
                     // Before published ports: a service may publish port 53, too.
                     "iifname \(ours) meta l4proto { tcp, udp } th dport 53 dnat ip to ip daddr map @resolvers",
                     "iifname \(ours) fib daddr . iif type local ip daddr vmap @balanced",
                 ] + ports),
-            Chain("output", hook: "nat hook output priority -101", rules: ["ip daddr vmap @balanced"] + ports),
+            Chain("output", hook: "nat hook output priority -101", rules: forgotten + ["ip daddr vmap @balanced"] + ports),
             Chain("postrouting", hook: "nat hook postrouting priority srcnat - 1", rules: sources),
         ]
     }

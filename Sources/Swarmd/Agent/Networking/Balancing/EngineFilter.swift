@@ -24,14 +24,24 @@ struct EngineFilter {
 
     /// The existing chains with their rules.
     private var chains: [String: [String]] = [:]
+    private let dropsByDefault: Bool
 
     /// - Parameter listing: the lines of `iptables -S`.
     init(_ listing: [String]) {
+        dropsByDefault = listing.contains("-P FORWARD DROP")
         for line in listing {
             let words = line.split(separator: " ", maxSplits: 2).map(String.init)
             guard words.count > 1 else { continue }
             chains[words[1], default: []] += words[0] == "-A" ? words.dropFirst(2) : []
         }
+    }
+
+    /// Returns true if the engine's own rules still lead to published ports. Docker keeps those of its routing mesh beside them.
+    ///
+    /// - Parameter translation: the lines of `iptables -t nat -S`.
+    func hasEngineRules(translation: [String]) -> Bool {
+        let forwards = !dropsByDefault || others(in: "FORWARD").contains { $0.contains("-j DOCKER") && $0 != "-j \(Self.user)" }
+        return forwards && translation.contains { $0.hasPrefix("-A PREROUTING ") && $0.hasSuffix("-j DOCKER") }
     }
 
     /// The commands that add what is missing, and move what is in the wrong place.

@@ -3,8 +3,8 @@ import SwarmModel
 
 /// UDP entries of connection tracking that a change of the rules has made wrong.
 ///
-/// The kernel forwards datagrams from one source port to the same destination until they pause for half a minute. TCP needs no
-/// such care: the client notices that its connection is broken.
+/// The kernel forwards datagrams from one source port to the same destination until they pause for half a minute. TCP
+/// connections to a task that is gone hang until their client gives up, as they do in Docker's routing mesh.
 struct StaleFlows: Sendable, Equatable {
     /// Tasks that must not receive new datagrams.
     var destinations: Set<IPv4Address> = []

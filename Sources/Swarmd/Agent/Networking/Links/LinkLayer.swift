@@ -1,14 +1,20 @@
 import IPAddresses
+import Logging
 import SwarmModel
 
 /// Manages bridges and tunnels.
 struct LinkLayer: NetworkLayer {
     let table: LinkTable
     let nodeID: String
+    private let logger: Logger
 
-    init(nodeID: String) throws {
+    /// The MTU that Docker assumes between nodes, whatever their interfaces have.
+    private static let ethernetMTU = 1500
+
+    init(nodeID: String, logger: Logger) throws {
         table = try LinkTable()
         self.nodeID = nodeID
+        self.logger = logger
     }
 
     func apply(_ networks: NodeNetworks) async throws {
@@ -24,7 +30,9 @@ struct LinkLayer: NetworkLayer {
     func removeAll() async { _ = await table.removeAll() }
 
     func mtu(of network: NetworkAssignment, in networks: NodeNetworks) async -> Int {
-        LinkPlan.mtu(of: network, underlay: underlay(networks), underlayMTU: await underlayMTU(networks))
+        let available = await underlayMTU(networks)
+        if network.mtu == nil, available < Self.ethernetMTU { logger.notice("\(Kindness.adaptedMTU)") }
+        return LinkPlan.mtu(of: network, underlay: underlay(networks), underlayMTU: available)
     }
 
     /// This node's underlay address.
@@ -33,7 +41,7 @@ struct LinkLayer: NetworkLayer {
     }
 
     func underlayMTU(_ networks: NodeNetworks) async -> Int {
-        guard let address = underlay(networks), let found = try? await table.underlayMTU(of: address) else { return 1500 }
-        return found
+        guard networks.isFaithful != true, let address = underlay(networks) else { return Self.ethernetMTU }
+        return (try? await table.underlayMTU(of: address)) ?? Self.ethernetMTU
     }
 }

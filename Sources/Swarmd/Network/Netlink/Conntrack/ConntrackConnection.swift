@@ -9,7 +9,7 @@ public struct ConntrackConnection: Sendable {
 
     /// Returns all tracked connections for IPv4 or IPv6.
     ///
-    /// - Parameter transport: Only return this protocol, such as `IPPROTO_UDP`. Kernels before 5.8 ignore the filter.
+    /// - Parameter transport: Only return this protocol, such as `IPPROTO_UDP`.
     public func connections(ipv6: Bool = false, transport: UInt8? = nil) throws(NetlinkError) -> [ConntrackEntry] {
         var header = nfgenmsg()
         header.nfgen_family = UInt8(ipv6 ? AF_INET6 : AF_INET)
@@ -23,7 +23,9 @@ public struct ConntrackConnection: Sendable {
                 $0.add(Int(CTA_FILTER_ORIG_FLAGS.rawValue), native: Self.filtersByTransport)
             }
         }
-        return try socket.perform(request, "list the tracked connections").compactMap { ConntrackEntry($0) }
+        let all = try socket.perform(request, "list the tracked connections").compactMap { ConntrackEntry($0) }
+        // Kernels before 5.8 ignore the filter.
+        return all.filter { transport == nil || $0.original.transport == transport }
     }
 
     /// `CTA_FILTER_F_CTA_PROTO_NUM`, which the kernel's user-space headers lack.

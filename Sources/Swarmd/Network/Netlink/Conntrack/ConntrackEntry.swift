@@ -9,6 +9,8 @@ public struct ConntrackEntry: Sendable, Equatable {
     public var original: Tuple
     /// Addresses of the replies, which show translations (NAT).
     public var reply: Tuple
+    /// The time after which the kernel forgets the connection, unless it sees another packet.
+    public var timeout: Duration
     var id: UInt32?
     /// The original tuple as received, for later requests to the kernel.
     private var rawOriginal: ArraySlice<UInt8>
@@ -57,7 +59,12 @@ public struct ConntrackEntry: Sendable, Equatable {
         self.reply = reply
         self.rawOriginal = rawOriginal
         id = attributes.networkNumber(Int(CTA_ID.rawValue))
+        let seconds: UInt32 = attributes.networkNumber(Int(CTA_TIMEOUT.rawValue)) ?? 0
+        timeout = .seconds(seconds)
     }
+
+    /// True if a rule has given the connection another destination address.
+    public var isTranslated: Bool { reply.source != original.destination }
 
     /// Deletes exactly this entry, not a newer one with the same addresses.
     var removal: NetlinkRequest {

@@ -25,6 +25,7 @@ struct NodesNetworkAPITests {
                 "docker network inspect -f '{{.Scope}} {{.Driver}} {{.Ingress}} {{json .IPAM.Config}} {{.Options}}' ingress")
                 == #"swarm overlay true [{"Subnet":"10.0.0.0/24","Gateway":"10.0.0.1"}] map[com.docker.network.driver.overlay.vxlanid_list:4096]"#
         )
+        let start = try await node.sh("date +%s")
         let front = try await node.sh("docker network create -d overlay front")
         expect(front, matches: "[0-9a-z]{25}")
         try await node.sh(
@@ -39,7 +40,7 @@ struct NodesNetworkAPITests {
             try await node.sh("docker network inspect -f '{{len .IPAM.Config}}' front") == "1"
         }
         try await shows("front", "{{json .IPAM.Config}}", #"[{"Subnet":"10.0.1.0/24","Gateway":"10.0.1.1"}]"#)
-        try await shows(String(front.prefix(7)), "{{.Name}} {{.Created.Year}} {{.Labels}}", "front 2026 map[]")
+        try await shows(String(front.prefix(7)), "{{.Name}} {{ge .Created.Unix \(start)}} {{.Labels}}", "front true map[]")
         try await shows(
             "wide", "{{json .IPAM.Config}}", #"[{"Subnet":"10.9.0.0/16","IPRange":"10.9.4.0/24","Gateway":"10.9.0.9"}]"#)
         try await shows(

@@ -235,13 +235,15 @@ extension Worker {
 
     /// Removes an attachment that managers have deleted. Its container is disconnected, because its address may be reassigned.
     ///
-    /// A stopped container keeps its place in a removed network: its next start joins a new network of that name.
+    /// A stopped container keeps its place in a removed network: its next start joins a new network of that name. In a faithful
+    /// swarm, it also keeps its place when the node leaves.
     func remove(attachment id: String) {
         guard let attachment = attachments.removeValue(forKey: id) else { return }
         store.remove(id)
         unreported.remove(id)
         openGate(after: attachment)
-        let keepsPlace = attachment.task.isStoppedContainer && nodeNetworks.networks[attachment.networkID ?? ""] == nil
+        let isRemoved = nodeNetworks.networks[attachment.networkID ?? ""] == nil
+        let keepsPlace = attachment.task.isStoppedContainer && (isRemoved || isFaithful)
         Task {
             if !attachment.isReleased, !keepsPlace { await disconnect([attachment]) }
             if attachment.task.hasLocalNetworks { removeUnusedLocalNetworks() }

@@ -432,7 +432,7 @@ extension Worker {
             logger.warning("cannot remove task containers", metadata: ["error": "\(error)"])
         }
         // Disconnect standalone containers first, because a network in use cannot be removed.
-        let former = Array(attachments.values)
+        let former = attachments.values.filter { !isFaithful || !$0.task.isStoppedContainer }
         attachments = [:]
         await disconnect(former)
         await networks.removeAll()

@@ -99,9 +99,8 @@ extension NetlinkChange {
             return (isRemoved || !link.isUp) && (LinkPlan.isManaged(link.name) || others.contains(link.name))
         case .address(_, let isRemoved), .neighbour(_, let isRemoved), .forwarding(_, let isRemoved): return isRemoved
         case .ruleset(let change):
-            return !transactions.consume(change.process)
-                && ["\(BalancingRules.none.name)", "\(GatewayRules.none.name)", "filter", "nat"].contains(
-                    where: change.tables.contains)
+            let watched = ["\(BalancingRules.none.name)", "\(GatewayRules.none.name)"] + EngineFilter.tables
+            return !transactions.consume(change.process, tables: change.tables) && !change.tables.isDisjoint(with: watched)
         case .missed:
             transactions.reset()
             return true

@@ -99,7 +99,7 @@ public actor Overlay: DataPlane {
                 for await _ in self.externalChanges() {
                     self.wake.yield()
                     // Combine a series of changes.
-                    try? await Task.sleep(for: .milliseconds(500))
+                    try? await Task.sleep(for: Timeouts.ofThisHost.repair)
                 }
             }
             for await _ in wakes {

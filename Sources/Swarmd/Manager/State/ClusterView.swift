@@ -34,9 +34,6 @@ public final class ClusterView: Sendable {
     /// The swarm's state, and its tasks by ID.
     typealias Copy = (state: ClusterState, tasks: [String: Versioned<TaskRecord>])
 
-    /// Time for the copy to catch up with the store before a request reads the store instead.
-    private static let catchUpTimeout: Duration = .seconds(1)
-
     /// Returns the swarm's state and tasks, at least as new as the store is now.
     ///
     /// The store is asked only for its revision; the local copy usually reaches it a moment later. If it does not, the whole
@@ -85,7 +82,7 @@ public final class ClusterView: Sendable {
                 return false
             }
             tasks.addTask {
-                try? await Task.sleep(for: Self.catchUpTimeout)
+                try? await Task.sleep(for: Timeouts.ofThisHost.catchUp)
                 return false
             }
             defer { tasks.cancelAll() }

@@ -10,10 +10,10 @@ public final class LocalTransactionTracker: Sendable {
     private struct State {
         /// Processes whose transactions were not announced yet, oldest first.
         var processes: [UInt32] = []
-        /// The number of transactions by other programs.
-        var foreign = 0
-        /// The value of `foreign` at the last successful check, by name.
-        var checks: [String: Int] = [:]
+        /// The number of transactions by other programs in each table that a check depends on.
+        var foreign: [String: Int] = [:]
+        /// The numbers of its tables at the last successful check, by the check's name.
+        var checks: [String: [Int]] = [:]
     }
 
     private let state = Mutex(State())
@@ -30,10 +30,12 @@ public final class LocalTransactionTracker: Sendable {
     }
 
     /// Returns true, once, if this process started the transaction.
-    public func consume(_ process: UInt32?) -> Bool {
+    ///
+    /// - Parameter tables: The names of the tables that it changed.
+    public func consume(_ process: UInt32?, tables: Set<String>) -> Bool {
         state.withLock { state in
             guard let index = state.processes.firstIndex(where: { $0 == process }) else {
-                state.foreign += 1
+                for table in tables { state.foreign[table]? += 1 }
                 return false
             }
             state.processes.remove(at: index)
@@ -45,15 +47,18 @@ public final class LocalTransactionTracker: Sendable {
     public func reset() {
         state.withLock { state in
             state.processes = []
-            state.foreign += 1
+            state.foreign = state.foreign.mapValues { $0 + 1 }
         }
     }
 
-    /// Returns true if no other program has changed rules since the last successful check with this name, or if `check` succeeds.
+    /// Returns true if no other program has changed the tables since the last successful check with this name, or if `check` succeeds.
     public func areIntact(
-        _ name: String, isolation: isolated (any Actor)? = #isolation, check: () async throws -> Bool
+        _ name: String, tables: [String], isolation: isolated (any Actor)? = #isolation, check: () async throws -> Bool
     ) async rethrows -> Bool {
-        let (foreign, last) = state.withLock { ($0.foreign, $0.checks[name]) }
+        let (foreign, last) = state.withLock { state in
+            for table in tables where state.foreign[table] == nil { state.foreign[table] = 0 }
+            return (tables.compactMap { state.foreign[$0] }, state.checks[name])
+        }
         if isComplete, foreign == last { return true }
         guard try await check() else { return false }
         state.withLock { $0.checks[name] = foreign }

@@ -35,7 +35,8 @@ public struct NFTCommand: Sendable {
     /// - Throws: `NFTablesError`. The old table remains then, except after a timeout.
     public func put(_ table: Table, after earlier: Table? = nil) async throws {
         if table == earlier {
-            if await transactions.areIntact("\(table.family) \(table.name)", check: { await holds(table) }) { return }
+            let name = "\(table.name)"
+            if await transactions.areIntact("\(table.family) \(name)", tables: [name], check: { await holds(table) }) { return }
         } else if let earlier, let changes = table.changes(from: earlier) {
             do {
                 return try await apply(changes)

@@ -5,8 +5,6 @@ import SwarmSupport
 ///
 /// It runs on every manager, not only on the swarm's leader: a full store cannot record who leads.
 struct StoreUpkeep: Sendable {
-    static let interval: Duration = .seconds(1)
-
     let members: EtcdMembers
     let quota: Int
     let logger: Logger
@@ -42,7 +40,7 @@ struct StoreUpkeep: Sendable {
                 // Usually etcd is starting or has no leader.
                 logger.debug("cannot maintain the store: \(error)")
             }
-            try? await Task.sleep(for: Self.interval)
+            try? await Task.sleep(for: Timeouts.ofThisHost.storeCheck)
         }
     }
 

@@ -157,7 +157,9 @@ actor BalancingLayer: NetworkLayer {
                 if hasRules || self.isFlushed != nil { self.isFlushed = !hasRules }
                 return self.isFlushed != true
             }
-            _ = try await engineRulesAreUnknown ? ensure() : transactions.areIntact("iptables", check: ensure)
+            _ =
+                try await engineRulesAreUnknown
+                ? ensure() : transactions.areIntact("iptables", tables: EngineFilter.tables, check: ensure)
             engineRulesAreUnknown = false
             engineRulesError = nil
         } catch {

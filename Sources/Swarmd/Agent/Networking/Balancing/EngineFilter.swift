@@ -2,6 +2,9 @@
 ///
 /// They come after `DOCKER-USER`, which belongs to the user, and before the engine's own rules.
 struct EngineFilter {
+    /// The tables with the engine's rules.
+    static let tables = ["filter", "nat"]
+
     private static let bridges = "\(LinkPlan.bridgePrefix)+"
     private static let (forward, input, output) = ("SWARMD", "SWARMD-INPUT", "SWARMD-OUTPUT")
     private static let user = "DOCKER-USER"

@@ -221,7 +221,7 @@ steps:
         lab fault cut worker-1 --to managers
         ```
 
-        A node that is not heard is as good as lost: about 15 seconds later it is `Down`.
+        A node that is not heard is as good as lost: 10 to 15 seconds later it is `Down`.
       fr: |
         # Personne ne l'entend
         Un pare-feu mal réglé perd souvent les paquets dans un seul sens. `worker-1` reçoit encore ce que les managers envoient, mais ils ne
@@ -231,7 +231,7 @@ steps:
         lab fault cut worker-1 --to managers
         ```
 
-        Un nœud qu'on n'entend pas est perdu : environ 15 secondes plus tard, il est `Down`.
+        Un nœud qu'on n'entend pas est perdu : 10 à 15 secondes plus tard, il est `Down`.
     fault: {cut: worker-1, to: managers}
     until: 2m
     check:

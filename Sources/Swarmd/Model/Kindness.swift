@@ -34,7 +34,7 @@ public enum Kindness: Sendable, CustomStringConvertible {
         case .drainWithoutOutage:
             "a task ran on a drained node until its replacement had started. Docker stops it first, even with start-first"
         case .quickFailover:
-            "a lost node was given up within seconds. Docker waits 15 s, 40 to 50 s for a leader, and then for the restart delay"
+            "a lost node was given up within seconds. Docker waits 10 to 15 s, 40 to 50 s for a leader, and then for the restart delay"
         case .managerWithoutEngine:
             "a manager kept its vote while its engine was stopped. Docker loses that vote, and the quorum if it was needed"
         case .leaveWithoutDemotion:

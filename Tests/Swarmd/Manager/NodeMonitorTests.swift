@@ -135,6 +135,17 @@ import Testing
         #expect(down == ["closed": 15, "cut": 15, "absent": 30])
     }
 
+    @Test(arguments: [(5, 4, 15.0), (5, 5, 20), (5, 9, 20), (5, 10, 25), (30, 29, 90), (1, 4, 7)])
+    func `the periods count from the last heartbeat that Docker would have sent`(period: Int, lastMessage: Int, down: Double) {
+        let monitor = RegularlyCheckedMonitor(known: [], start: start, heartbeatPeriod: .seconds(period))
+        monitor.open("a", session: 1, now: start)
+        for time in (1...lastMessage).map(Double.init) {
+            #expect(monitor.failures(from: time - 1, to: time).isEmpty)
+            _ = monitor.recordMessage(from: "a", session: 1, now: seconds(time))
+        }
+        #expect(monitor.failures(from: Double(lastMessage), to: 130) == ["a": down])
+    }
+
     @Test(arguments: [nil, .seconds(5)] as [Duration?])
     func `with a heartbeat period, an emulated node is silent as early as Docker's gossip notices it`(period: Duration?) {
         var monitor = NodeMonitor(known: [], timeouts: .emulated, now: start)

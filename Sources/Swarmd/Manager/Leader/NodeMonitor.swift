@@ -11,7 +11,7 @@ import SwarmSupport
 /// Docker's times.
 struct NodeMonitor: Sendable {
     /// Interval between calls of `check`.
-    static let checkInterval = max(Timeouts.ofThisHost.leaderCheck, .milliseconds(250))
+    static let checkInterval = Timeouts.ofThisHost.nodeCheck
 
     /// The reason why a node's session is about to end.
     enum Departure {
@@ -30,6 +30,8 @@ struct NodeMonitor: Sendable {
         var deadline: ContinuousClock.Instant
         /// Time of the node's last message; nil if it has sent none to this leader.
         var heard: ContinuousClock.Instant?
+        /// Time from the last message that counts as a heartbeat until `heard`. Docker's nodes send only one in each period.
+        var sinceHeartbeat = Duration.zero
         var isSilent = false
         var isDown = false
         var departure: Departure?
@@ -68,6 +70,8 @@ struct NodeMonitor: Sendable {
             // No stop takes this long, so the announcement was a late one of the node's former process.
             presence.departure = nil
         }
+        presence.sinceHeartbeat += now - (presence.heard ?? now)
+        if presence.sinceHeartbeat >= heartbeatPeriod ?? .zero { presence.sinceHeartbeat = .zero }
         let wasAway = presence.isDown || presence.isSilent
         (presence.isDown, presence.isSilent, presence.heard) = (false, false, now)
         presence.updated = now
@@ -146,10 +150,11 @@ struct NodeMonitor: Sendable {
         return heard + Timeouts.gossip <= now
     }
 
-    /// Returns the time at which a node is down. Docker waits three periods, and six for nodes that have yet to find a new leader.
+    /// Returns the time at which a node is down. Docker waits three periods after a heartbeat, which is two to three after a
+    /// failure, and six for nodes that have yet to find a new leader.
     private func failure(of presence: Presence) -> ContinuousClock.Instant {
         guard let heartbeatPeriod else { return presence.deadline }
-        let grace = max(heartbeatPeriod * 3, Self.shortestGrace)
+        let grace = max(heartbeatPeriod * 3 - min(presence.sinceHeartbeat, heartbeatPeriod), Self.shortestGrace)
         let end = presence.heard.map { $0 + grace } ?? presence.updated + grace * 2
         return presence.isUpgrading ? max(end, presence.deadline) : end
     }

@@ -63,6 +63,15 @@ def test_versions_come_from_dockers_archives_and_their_digests_are_recorded(serv
     assert [row.split()[2] for row in Path("table").read_text().splitlines()] == [digest, "ab", "-"]
 
 
+def test_an_engine_with_time_namespaces_and_without_runc_gets_a_warning() -> None:
+    """A small program takes the place of each engine."""
+    sh("mkdir docker; cp /usr/bin/true docker/dockerd")
+    changes = {"old": ":", "new": "echo time-namespaces >>docker/dockerd", "whole": "cp /usr/bin/true docker/runc"}
+    for name, change in changes.items():
+        output = sh(f"{change}; tar -cf {name}.tar docker; MACHINE_CACHE_PATH=$PWD/cache machine image engine ./{name}.tar")
+        assert ("without runc" in output) == (name == "new")
+
+
 def test_packages_are_an_engine_with_the_containerd_store() -> None:
     sh("""mkdir -p packages tree/DEBIAN tree/usr/bin; tar -xf $(machine image engine 28) -C tree/usr/bin --strip-components 1
         printf 'Package: docker-ce\\nVersion: 28\\nArchitecture: all\\nMaintainer: none\\nDescription: none\\n' >tree/DEBIAN/control

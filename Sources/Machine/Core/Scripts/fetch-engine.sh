@@ -65,3 +65,7 @@ esac
 for name in dockerd docker docker-proxy docker-init containerd containerd-shim-runc-v2 ctr runc; do
     find files -type f -name $name \( -path '*bin/*' -o -path '*/libexec/*' -o ! -path '*/*/*/*' \) -exec install -m 755 {} docker/ \; -quit
 done
+if [[ ! -e docker/runc ]] && grep -qsF time-namespaces docker/dockerd; then
+    echo "Warning: this engine comes without runc, and that of the guest image lacks time namespaces, so containers may not start." \
+        "Add runc 1.2 or later (the package containerd.io has it), or use --engine-opt feature=time-namespaces=false."
+fi

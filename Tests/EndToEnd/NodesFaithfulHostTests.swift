@@ -49,6 +49,70 @@ struct NodesFaithfulHostTests {
         try await waitForLastNode(toShow: "10.77.0.43:2377 reachable")
     }
 
+    /// Returns commands that add (`-I`) or delete (`-D`) rules against the port of Docker's gossip.
+    private func gossipRules(_ action: String, _ transports: String = "tcp udp") -> String {
+        "for transport in \(transports); do iptables \(action) INPUT -p $transport --dport 7946 -j DROP; done"
+    }
+
+    private func createGlobalService(in cluster: Cluster) async throws {
+        try await cluster[1].sh(
+            """
+            set -e; docker network create -d overlay open
+            docker service create -q --name web --mode global --network open --endpoint-mode dnsrr busybox httpd -f -h /etc
+            """)
+    }
+
+    /// Waits until the task of each node finds this many tasks by name, and reaches them.
+    private func waitForKnownTasks(_ counts: [Int], in cluster: Cluster) async throws {
+        let script = #"""
+            for task in $(nslookup -type=a web | sed -n "s/^Address: *\(10\..*\)/\1/p"); do
+            wget -qO- -T 3 $task/hostname || exit; done
+            """#
+        for (host, count) in zip(cluster.hosts, counts) {
+            // Docker tries to join again once a minute.
+            try await eventually("\(host.name) knows \(count) tasks", within: .seconds(180)) {
+                try await host.sh("docker exec $(docker ps -qf name=web) sh -c '\(script)'").split(separator: "\n").count == count
+            }
+        }
+    }
+
+    @Test(arguments: Orchestrator.underTest)
+    func `a worker without port 7946 is ready, but its tasks are alone`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1, isFaithful: true)
+        let (manager, worker) = (cluster[1], cluster[2])
+        try await createGlobalService(in: cluster)
+        try await waitForKnownTasks([2, 2], in: cluster)
+        // UDP is enough to stay.
+        for host in cluster.hosts { try await host.sh(gossipRules("-I", "tcp")) }
+        try await Task.sleep(for: .seconds(15))
+        try await waitForKnownTasks([2, 2], in: cluster)
+
+        for host in cluster.hosts { try await host.sh(gossipRules("-I", "udp")) }
+        try await waitForKnownTasks([1, 1], in: cluster)
+        #expect(try await cluster.nodes().last == "node-2 Ready Active")
+        let format = "{{.NetworkSettings.Networks.open.IPAddress}}"
+        let remote = try await worker.sh("docker inspect -f '\(format)' $(docker ps -qf name=web)")
+        #expect(try await !manager.attempt("docker exec $(docker ps -qf name=web) wget -qO- -T 3 \(remote)/hostname").succeeded)
+
+        // It is not enough to join.
+        try await worker.sh("systemctl restart docker")
+        for host in cluster.hosts { try await host.sh(gossipRules("-D", "udp")) }
+        try await Task.sleep(for: .seconds(20))
+        try await waitForKnownTasks([1, 1], in: cluster)
+        for host in cluster.hosts { try await host.sh(gossipRules("-D", "tcp")) }
+        try await waitForKnownTasks([2, 2], in: cluster)
+    }
+
+    @Test(arguments: Orchestrator.swarmdOnly)
+    func `a forgiving swarm works without port 7946, and notes it`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
+        try await createGlobalService(in: cluster)
+        #expect(try await !cluster[2].hasBeenKind("port 7946"))
+        try await cluster[1].sh(gossipRules("-I"))
+        try await eventually("the closed port is noted") { try await cluster[2].hasBeenKind("port 7946") }
+        try await waitForKnownTasks([2, 2], in: cluster)
+    }
+
     @Test(arguments: Orchestrator.swarmdOnly)
     func `a forgiving swarm follows the node's network, and notes it`(_ orchestrator: Orchestrator) async throws {
         let node = try await Cluster(orchestrator, managers: 1)[1]

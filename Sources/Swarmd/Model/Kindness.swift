@@ -26,6 +26,7 @@ public enum Kindness: Sendable, CustomStringConvertible {
     case flushedFirewall
     case adaptedMTU
     case managerWithNewAddress
+    case closedGossipPort
 
     public var description: String { "more forgiving than Docker: \(comparison)" }
 
@@ -69,6 +70,8 @@ public enum Kindness: Sendable, CustomStringConvertible {
             "a connection to a service stayed open after 15 minutes without a packet. Docker resets it at its next use"
         case .flushedFirewall:
             "published ports worked after a node's firewall was flushed. With Docker, they fail there until the engine restarts"
+        case .closedGossipPort:
+            "a worker could not reach port 7946 of any manager. With Docker, its tasks and those of other nodes do not find each other"
         case .managerWithNewAddress:
             "a manager kept its vote after its address had changed. Docker loses that vote, and the quorum if it was needed"
         case .adaptedMTU:

@@ -46,7 +46,7 @@ public struct SupportedVersions: Sendable, Equatable, CustomStringConvertible {
     /// | 2 | nodes report the versions that they support |
     /// | 3 | services have swap limits |
     /// | 4 | node-local networks; networks have a container MTU; standalone containers share addresses |
-    /// | 5 | faithful swarms; nodes can be silent |
+    /// | 5 | faithful swarms; nodes can be silent or isolated |
     public static let ofThisRelease = SupportedVersions(1, 5)
 
     /// The versions of a swarmd that reports none.

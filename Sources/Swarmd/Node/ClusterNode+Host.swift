@@ -1,7 +1,8 @@
 import FoundationEssentials
+import IPAddresses
 import SwarmModel
 
-/// Changes of the host's address.
+/// Changes of the host's address and firewall.
 extension ClusterNode {
     /// Checks the host's address from time to time, until cancelled.
     func followHost() async {
@@ -52,5 +53,32 @@ extension ClusterNode {
             logger.error("cannot save the node's new address", metadata: ["error": "\(error)"])
         }
         startManager()
+    }
+
+    /// Checks a worker's way to the port of Docker's gossip, until cancelled. Managers need that port for their store.
+    func followGossipPort() async {
+        var probe = GossipProbe(group: group)
+        while hasOverlayNetworks, !Task.isCancelled {
+            // Only the leader tells a new node whether the swarm is faithful.
+            guard state.hasSession, let desired = state.node?.desired else {
+                try? await Task.sleep(for: .seconds(1))
+                continue
+            }
+            let managers = desired.managers.values.compactMap { HostPort($0) }
+            let isBlocked = desired.role == .worker ? await probe.isBlocked(at: managers) : false
+            if let isBlocked, !Task.isCancelled { recordGossipPort(isBlocked: isBlocked) }
+            try? await Task.sleep(for: GossipProbe.interval)
+        }
+    }
+
+    private func recordGossipPort(isBlocked: Bool) {
+        guard isBlocked != state.node?.isGossipBlocked else { return }
+        state.updateNode { $0.isGossipBlocked = isBlocked }
+        report()
+        guard isBlocked else { return logger.notice("this node no longer lacks port 7946") }
+        guard state.isFaithful else { return logger.notice("\(Kindness.closedGossipPort)") }
+        logger.warning(
+            "this node's containers are cut off from other nodes, because it reaches no manager on port 7946: open it for TCP and UDP"
+        )
     }
 }

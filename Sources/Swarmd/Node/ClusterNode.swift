@@ -184,6 +184,7 @@ public actor ClusterNode {
                 // Ends when cancelled, or after it has reported that the node was removed.
                 group.addTask { try? await agent.run() }
                 group.addTask { await self.renewCertificates() }
+                group.addTask { await self.followGossipPort() }
                 group.addTask { for await _ in worker.engineEnds.subscribe() { await self.engineEnded() } }
             }
         }
@@ -267,6 +268,7 @@ public actor ClusterNode {
         var report = NodeReport(
             description, of: node.record, isServing: node.runningManager != nil, tunnelKey: node.tunnelKey)
         report.failure = hasEngineFailed ? Self.engineFailure : incompatibility ?? ""
+        report.isIsolated = node.isGossipBlocked && state.isFaithful
         return report
     }
 

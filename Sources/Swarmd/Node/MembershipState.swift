@@ -120,6 +120,8 @@ struct ActiveNode: Sendable {
     var renewalError: String?
     /// True while the agent has a session with the leader.
     var isConnected = false
+    /// The last result of the `GossipProbe`.
+    var isGossipBlocked = false
     /// The state that the leader asked for last.
     var desired: DesiredNodeState?
     /// The reason why the last attempt to bring the node into the desired state failed.

@@ -7,8 +7,8 @@ import SwarmSupport
 extension Worker {
     public func follow(_ desired: DesiredNodeState) async {
         isUnavailable = desired.isUnavailable
-        guard desired.isFaithful != isFaithful else { return }
-        isFaithful = desired.isFaithful
+        guard desired.isFaithful != isFaithful || desired.isolatedNodes != isolatedNodes else { return }
+        (isFaithful, isolatedNodes) = (desired.isFaithful, desired.isolatedNodes)
         if isComplete { await publishNetworks() }
     }
 
@@ -91,6 +91,12 @@ extension Worker {
 }
 
 extension NodeNetworks {
+    /// Removes the endpoints that a node cannot know, because it or their own node is isolated.
+    mutating func separate(_ isolated: Set<String>, seenFrom node: String) {
+        guard !isolated.isEmpty else { return }
+        endpoints = endpoints.filter { $0.value.nodeID == node || isolated.isDisjoint(with: [node, $0.value.nodeID]) }
+    }
+
     /// Returns the networks with the tasks of a node marked as not ready. A service keeps them if it has no others, because the
     /// suspicion may be wrong.
     func avoiding(node: String) -> NodeNetworks {

@@ -64,6 +64,7 @@ public actor Worker {
     var isFaithful: Bool
     /// True if the node is paused or drained.
     var isUnavailable = false
+    var isolatedNodes: Set<String> = []
     /// True once the containers of the tasks that ended before the engine's shutdown are being removed.
     var hasClearedHistory = false
     /// The networks that this node has left, as long as it has tasks in them.
@@ -215,6 +216,7 @@ public actor Worker {
     /// - Parameter new: tasks that have just arrived.
     private func annotated(_ networks: NodeNetworks, for new: [TaskRecord] = []) -> NodeNetworks {
         var networks = silentLeader.map { networks.avoiding(node: $0.nodeID) } ?? networks
+        networks.separate(isolatedNodes, seenFrom: configuration.nodeID)
         networks.isFaithful = isFaithful ? true : nil
         for task in new + entries.values.lazy.map(\.task).filter(\.hasLocalNetworks) where task.hasLocalNetworks {
             let hasExit = task.networks.contains { $0.localSpec.map { $0.isInternal != true } ?? false }

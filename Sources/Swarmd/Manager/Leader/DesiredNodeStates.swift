@@ -11,6 +11,7 @@ struct DesiredNodeStates {
     /// The public key that node certificates must be signed with; nil unless the root certificate is being replaced.
     private let newIssuer: String?
     private let removed: Set<String>
+    private let isolated: Set<String>
     private let cluster: Cluster
 
     /// - Returns: nil if the state is incomplete.
@@ -19,6 +20,7 @@ struct DesiredNodeStates {
         self.cluster = cluster
         nodes = state.nodes
         removed = state.removed
+        isolated = Set(state.nodes.values.lazy.map(\.value).filter { $0.isIsolated == true }.map(\.id))
         managers = Dictionary(state.managers.compactMap { node in node.manager.map { (node.id, $0.address) } }) { first, _ in
             first
         }
@@ -34,6 +36,7 @@ struct DesiredNodeStates {
         var state = DesiredNodeState(role: node.role, renewsCertificate: renewsCertificate, managers: managers, roots: roots)
         (state.isFaithful, state.electionSeconds) = (cluster.isFaithful == true, cluster.electionSeconds)
         state.isUnavailable = node.spec.availability != Availability.active.rawValue
+        state.isolatedNodes = isolated
         return state
     }
 

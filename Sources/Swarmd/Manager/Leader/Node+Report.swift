@@ -19,6 +19,7 @@ extension Node {
         }
         (state, message) = report.failure.isEmpty ? (.ready, "") : (.down, report.failure)
         isSilent = nil
+        isIsolated = report.isIsolated ? true : nil
         tunnelKey = report.tunnelKeyText
         newestVersion = report.versions.newest
         if role == .manager, let advertised = report.address {

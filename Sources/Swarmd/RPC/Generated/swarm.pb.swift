@@ -433,6 +433,9 @@ public nonisolated struct WireNodeReport: Sendable {
   /// why the node can run no tasks, such as an engine that does not respond; empty if it can
   public var failure: String = String()
 
+  /// true if a firewall would keep this worker of a faithful swarm out of Docker's gossip
+  public var isolated: Bool = false
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -714,6 +717,9 @@ public nonisolated struct WireDesiredNodeState: Sendable {
 
   /// true if the node is paused or drained
   public var unavailable: Bool = false
+
+  /// IDs of the nodes that have reported that they are isolated
+  public var isolated: [String] = []
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2114,7 +2120,7 @@ nonisolated extension WireHeartbeat: SwiftProtobuf.Message, SwiftProtobuf._Messa
 
 nonisolated extension WireNodeReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".NodeReport"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}encoded_description\0\u{1}address\0\u{1}serving\0\u{3}data_path\0\u{3}tunnel_key\0\u{1}versions\0\u{1}failure\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}encoded_description\0\u{1}address\0\u{1}serving\0\u{3}data_path\0\u{3}tunnel_key\0\u{1}versions\0\u{1}failure\0\u{1}isolated\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2129,6 +2135,7 @@ nonisolated extension WireNodeReport: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case 5: try { try decoder.decodeSingularBytesField(value: &self.tunnelKey) }()
       case 6: try { try decoder.decodeSingularMessageField(value: &self._versions) }()
       case 7: try { try decoder.decodeSingularStringField(value: &self.failure) }()
+      case 8: try { try decoder.decodeSingularBoolField(value: &self.isolated) }()
       default: break
       }
     }
@@ -2160,6 +2167,9 @@ nonisolated extension WireNodeReport: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if !self.failure.isEmpty {
       try visitor.visitSingularStringField(value: self.failure, fieldNumber: 7)
     }
+    if self.isolated != false {
+      try visitor.visitSingularBoolField(value: self.isolated, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2171,6 +2181,7 @@ nonisolated extension WireNodeReport: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if lhs.tunnelKey != rhs.tunnelKey {return false}
     if lhs._versions != rhs._versions {return false}
     if lhs.failure != rhs.failure {return false}
+    if lhs.isolated != rhs.isolated {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2500,7 +2511,7 @@ nonisolated extension WireNodeDescription.TLSInfo: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".DesiredNodeState"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}role\0\u{1}renew\0\u{1}managers\0\u{3}root_certificate\0\u{1}faithful\0\u{3}election_seconds\0\u{1}unavailable\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}role\0\u{1}renew\0\u{1}managers\0\u{3}root_certificate\0\u{1}faithful\0\u{3}election_seconds\0\u{1}unavailable\0\u{1}isolated\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2515,6 +2526,7 @@ nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf
       case 5: try { try decoder.decodeSingularBoolField(value: &self.faithful) }()
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.electionSeconds) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.unavailable) }()
+      case 8: try { try decoder.decodeRepeatedStringField(value: &self.isolated) }()
       default: break
       }
     }
@@ -2542,6 +2554,9 @@ nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf
     if self.unavailable != false {
       try visitor.visitSingularBoolField(value: self.unavailable, fieldNumber: 7)
     }
+    if !self.isolated.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.isolated, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2553,6 +2568,7 @@ nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf
     if lhs.faithful != rhs.faithful {return false}
     if lhs.electionSeconds != rhs.electionSeconds {return false}
     if lhs.unavailable != rhs.unavailable {return false}
+    if lhs.isolated != rhs.isolated {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -15,6 +15,8 @@ public struct DesiredNodeState: Sendable, Equatable {
     public var electionSeconds: UInt32?
     /// True if the node is paused or drained.
     public var isUnavailable = false
+    /// The IDs of the nodes with `Node.isIsolated`.
+    public var isolatedNodes: Set<String> = []
 
     public init(role: NodeRole, renewsCertificate: Bool, managers: [String: String], roots: String) {
         self.role = role
@@ -31,6 +33,7 @@ public struct DesiredNodeState: Sendable, Equatable {
         self.role = role
         renewsCertificate = wire.renew
         (isFaithful, isUnavailable) = (wire.faithful, wire.unavailable)
+        isolatedNodes = Set(wire.isolated)
         electionSeconds = wire.electionSeconds == 0 ? nil : wire.electionSeconds
         managers = Dictionary(wire.managers.map { ($0.nodeID, $0.address) }) { first, _ in first }
         self.roots = roots
@@ -47,6 +50,7 @@ public struct DesiredNodeState: Sendable, Equatable {
                     $0.address = address
                 }
             }
+            wire.isolated = isolatedNodes.sorted()
             wire.rootCertificate = Data(roots.utf8)
         }
     }

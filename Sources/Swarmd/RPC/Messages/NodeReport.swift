@@ -17,6 +17,8 @@ public struct NodeReport: Sendable, Equatable {
     public var versions: SupportedVersions
     /// The reason why the node can run no tasks, or empty if it can.
     public var failure: String
+    /// See `Node.isIsolated`.
+    public var isIsolated = false
 
     public init(
         description: SwarmNode.Description, address: HostPort? = nil, isServing: Bool, dataPath: IPAddress? = nil,
@@ -52,6 +54,7 @@ public struct NodeReport: Sendable, Equatable {
         tunnelKey = Array(wire.tunnelKey)
         versions = SupportedVersions(wire.versions)
         failure = wire.failure.bounded(to: 1024)
+        isIsolated = wire.isolated
     }
 
     /// The WireGuard public key in base64, or nil if the node has none.
@@ -67,6 +70,7 @@ public struct NodeReport: Sendable, Equatable {
             $0.tunnelKey = Data(tunnelKey)
             $0.versions = versions.wire
             $0.failure = failure
+            $0.isolated = isIsolated
         }
     }
 }

@@ -18,8 +18,8 @@ from swarm import ROLES, Result, Swarm, UnavailableError
 Answer = TypeVar("Answer")
 # The seconds for which a difference has to last. Docker restarts a task after five.
 PATIENCE = 7
-# The seconds after which swarms are compared although they are not quiet. An election and the loss of a node take up to 50.
-LIMIT = 60
+# The seconds after which swarms are compared although they are not quiet. Docker's gossip takes up to 60 to recover.
+LIMIT = 70
 # The same while tasks wait for their predecessors. In each slot, Docker may wait a minute for one that has never started.
 WAITING_LIMIT = 200
 

@@ -65,6 +65,7 @@ class Observation:
             raise
         self._tasks = [task for task in swarm.get("manager", "/tasks") if task.get("ServiceID")]
         self._networks = swarm.get("manager", "/networks")
+        self._ingress = [swarm.get("manager", f"/networks/{network['Id']}") for network in self._networks if network["Ingress"]]
         others = {kind: swarm.get("manager", f"/{kind}s") for kind in ("node", "secret", "config")}
         self._names = {network["Id"]: network["Name"] for network in self._networks}
         for item in self._services + others["secret"] + others["config"]:
@@ -105,7 +106,13 @@ class Observation:
             for task in self._tasks
             if not self._is_stranded(task)
         )
-        return not is_updating and are_settled and self._membership.is_known_to(self.objects.nodes)
+        return not is_updating and are_settled and self._membership.is_known_to(self.objects.nodes) and not self._lacks_peers
+
+    @property
+    def _lacks_peers(self) -> bool:
+        """True until Docker's worker has joined the gossip again. After a restart of the manager, it tries once a minute."""
+        ready = sum(node["Status"]["State"] == "ready" for node in self.objects.nodes)
+        return any(0 < len(network.get("Peers") or ()) < ready for network in self._ingress)
 
     @property
     def has_waiting_tasks(self) -> bool:
@@ -297,7 +304,7 @@ class Observation:
             if self._is_overlay(network)
         }
         services = [service["Spec"]["Name"] for service in self._services]
-        names = [*services, *(f"tasks.{name}" for name in services), "db", "web", "box", "far", "c1", "c2"]
+        names = [*services, *(f"tasks.{name}" for name in services), "db", "web", "box", "far", "ct1", "ct2"]
         for name, (role, container) in {owner(container): (role, container) for role, container in running}.items():
             inside = Inside(self._swarm.root(role) / "proc" / str(container["State"]["Pid"]))
             networks = container["NetworkSettings"]["Networks"]

@@ -32,7 +32,7 @@ VALUES: dict[str, list[str]] = {
     "limit-cpu": ["0.5"],
     "limit-memory": ["64m", "1m"],
     "limit-pids": ["50"],
-    "link": ["s1:far", "c1:far"],
+    "link": ["s1:far", "ct1:far"],
     "log-driver": ["json-file", "local", "none"],
     "log-opt": ["max-size=1m"],
     "mode": ["global", "global", "replicated-job", "global-job"],

@@ -13,8 +13,9 @@ from swarm import INVITATION, ROLES
 
 # A program that logs a line, listens on port 80, and ends at once when it is told to.
 SERVER = ["sh", "-c", 'trap "exit 0" TERM; echo up; httpd 2>/dev/null; sleep 1d & wait']
-NAMES = re.compile(r"\b(?:[nscxk][1-3]|st)\b")
-SERVICES, NETWORKS, CONTAINERS = ["s1", "s2"], ["n1", "n2"], ["c1", "c2"]
+NAMES = re.compile(r"\b(?:(?:[nsxk]|ct)[1-3]|st)\b")
+# No name is hexadecimal: the engine would take that of a missing container for the beginning of an ID.
+SERVICES, NETWORKS, CONTAINERS = ["s1", "s2"], ["n1", "n2"], ["ct1", "ct2"]
 CURL = "curl -sg --unix-socket /run/docker.sock"
 # Without the reset, systemd refuses the fourth start in a minute.
 RESTART, START = (f"systemctl reset-failed; systemctl {verb} docker" for verb in ("restart", "start"))
@@ -221,11 +222,11 @@ class Typist:
         """Returns steps in which one container joins and leaves networks in turn. Single draws seldom form such a chain."""
         role, first = self._one(*ROLES), self._one("n1", "n1", "n3")
         steps = [] if "n2" in self._created else [self._create_network(), self._create_service()]
-        run = f"{WITH_LOCAL_NETWORK}docker run -d --name c3 --network {first}"
+        run = f"{WITH_LOCAL_NETWORK}docker run -d --name ct3 --network {first}"
         steps.append(Step(role, run, self._maybe(0.2, "dns"), f"busybox {shlex.join(SERVER)}"))
         joined = {first}
         for network in self._random.choices([*NETWORKS, "n3"], k=6):
-            steps.append(Step(role, f"docker network {'disconnect' if network in joined else 'connect'}", (), f"{network} c3"))
+            steps.append(Step(role, f"docker network {'disconnect' if network in joined else 'connect'}", (), f"{network} ct3"))
             joined ^= {network}
         return steps
 
@@ -250,7 +251,7 @@ class Typist:
     def _compose(self) -> Step:
         network = self._old(NETWORKS)
         place = self._random.choice([{}, {"ipv4_address": f"10.9.{network[1]}.60"}])
-        service = {"image": "busybox", "container_name": "c3", "command": SERVER, "networks": {network: place}}
+        service = {"image": "busybox", "container_name": "ct3", "command": SERVER, "networks": {network: place}}
         file = shlex.quote(json.dumps({"services": {"app": service}, "networks": {network: {"external": True}}}))
         options = self._random.choice([(), ("--force-recreate",)])
         return Step("manager", f"echo {file} | docker compose -p own -f - up -d", options)

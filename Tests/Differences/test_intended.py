@@ -34,7 +34,7 @@ def other_values(value: str) -> Iterator[str]:
             yield from (f"{code} {[crash]} {containers}" for code in (status, 1, 125))
             yield f"{status} [{lines}{', ' if lines else ''}{crash!r}] {containers}"
         yield f"{int(status == '0')} [{lines}] {containers}"
-        yield f"{status} [{lines}] leaves ['c1', 'c2', 'c3']"
+        yield f"{status} [{lines}] leaves ['ct1', 'ct2', 'ct3']"
 
 
 @each_example
@@ -86,15 +86,15 @@ DANGLING = "listed by docker network ls --filter dangling: n1 overlay swarm"
 DEFECTS = {
     "a task has lost --dns": Difference("container s1 HostConfig.Dns", MISSING, '["10.77.0.1"]'),
     "a task has another DNS server": next_to(r"container s\d HostConfig.Dns", ours='["<address>"]'),
-    "a container shows swarmd's DNS server": Difference("container c1 HostConfig.Dns", '"<the node in an overlay network>"', MISSING),
-    "a container has lost --dns with its network": next_to("container c1 HostConfig.Dns", dockers='["10.77.0.1"]'),
+    "a container shows swarmd's DNS server": Difference("container ct1 HostConfig.Dns", '"<the node in an overlay network>"', MISSING),
+    "a container has lost --dns with its network": next_to("container ct1 HostConfig.Dns", dockers='["10.77.0.1"]'),
     "a task is in the host's network": next_to(r"container s\d HostConfig.NetworkMode", ours='"host"'),
     "a task is in a foreign network": next_to(r"container s\d HostConfig.NetworkMode", ours='"<n2>"'),
     "the grace period is wrong": next_to(r"container s\d Config.StopTimeout", ours='"0 s"'),
     "there is no default route": next_to(r"inside \w+ route to default", ours=MISSING),
-    "an internal container has a way out": Difference("inside c1 route to default", '"via an overlay network"', MISSING),
-    "there is no route to a local network": Difference("inside c1 route to n3", MISSING, '"MTU 1500"'),
-    "the MTU is wrong": Difference("inside c1 route to n1", '"MTU 1500"', '"MTU 1450"'),
+    "an internal container has a way out": Difference("inside ct1 route to default", '"via an overlay network"', MISSING),
+    "there is no route to a local network": Difference("inside ct1 route to n3", MISSING, '"MTU 1500"'),
+    "the MTU is wrong": Difference("inside ct1 route to n1", '"MTU 1500"', '"MTU 1450"'),
     "the filter dangling crashes": Difference("command docker network ls --filter dangling", answer(1, CRASHES[0]), answer(0)),
     "the filter dangling misses a network": Difference(DANGLING, MISSING, "1"),
     "the filter dangling lists a network twice": Difference(DANGLING, "2", "1"),
@@ -112,26 +112,28 @@ DEFECTS = {
     "an attachable network is refused": Difference(
         "command docker create",
         answer(1, NOT_ATTACHABLE),
-        answer(0, "<hex>", leaves=("c1",)),
-        ("n1 is attachable", "n2 is not attachable", "the step names c1"),
+        answer(0, "<hex>", leaves=("ct1",)),
+        ("n1 is attachable", "n2 is not attachable", "the step names ct1"),
     ),
     "a refusal removes another container": Difference(
         "command docker create",
         answer(1, NOT_ATTACHABLE),
-        answer(0, "<hex>", leaves=("c1", "c2")),
-        ("n1 is not attachable", "the step names c1"),
+        answer(0, "<hex>", leaves=("ct1", "ct2")),
+        ("n1 is not attachable", "the step names ct1"),
     ),
     "a taken name crashes": Difference("command docker secret create", answer(1, CRASHES[0]), answer(1, "secret x1 already exists")),
     "a free name is taken": Difference("command docker secret create", answer(1, "secret x1 already exists"), answer(1, "invalid label")),
     "every rollback is refused": next_to("command docker service rollback", ours=answer(1, f"{DAEMON}service s1 not found")),
     "a rollback misses a secret that exists": next_to("command docker service rollback", circumstances=("s1 had the removed secret x2",)),
     "a name leaks into another network": Difference(
-        "inside c1 resolves s1", '["vip of s1@n2"]', MISSING, ("c1 is in n1", "s1 is called s1")
+        "inside ct1 resolves s1", '["vip of s1@n2"]', MISSING, ("ct1 is in n1", "s1 is called s1")
     ),
-    "a name without a task resolves": Difference("inside c1 resolves s1", '["vip of s1@n1"]', MISSING, ("c1 is in n1", "s1 is called s1")),
-    "an alias does not resolve": next_to("inside c1 resolves box", ours=MISSING),
-    "an alias has a foreign address": next_to("inside c1 resolves box", ours='["c3@n2"]'),
-    "a connected container lacks its line": next_to(r"inside c\d file /etc/hosts", circumstances=()),
+    "a name without a task resolves": Difference(
+        "inside ct1 resolves s1", '["vip of s1@n1"]', MISSING, ("ct1 is in n1", "s1 is called s1")
+    ),
+    "an alias does not resolve": next_to("inside ct1 resolves box", ours=MISSING),
+    "an alias has a foreign address": next_to("inside ct1 resolves box", ours='["ct3@n2"]'),
+    "a connected container lacks its line": next_to(r"inside ct\d file /etc/hosts", circumstances=()),
     "a global job leaves a node out": next_to("tasks st_job complete", ours="1"),
     "former runs of a job keep running": Difference("tasks st_job running", "2", MISSING),
     "an oversized service gets ever more tasks": next_to("new oversized tasks s1", ours="9"),

@@ -64,8 +64,8 @@ OBJECTS = Objects(networks=[NETWORK | {"IPAM": {"Config": [{"Subnet": "10.9.1.0/
     [
         ("docker network create --subnet '10.9.1.1/24' n2", ["a subnet that overlaps n1"]),
         ("docker network create --subnet 10.9.2.0/24 n2", []),
-        ("docker run --name c1 --network n1 --ip 10.9.2.50", ["10.9.2.50, which is outside n1"]),
-        ("docker run --name c1 --network n1 --ip 10.9.1.50", []),
+        ("docker run --name ct1 --network n1 --ip 10.9.2.50", ["10.9.2.50, which is outside n1"]),
+        ("docker run --name ct1 --network n1 --ip 10.9.1.50", []),
     ],
 )
 def test_only_real_mistakes_are_circumstances(line: str, reasons: list[str]) -> None:
@@ -87,7 +87,7 @@ def test_only_a_removed_secret_excuses_a_refused_rollback(secret: str, reasons: 
         (Step("manager", "docker secret create", ("--label a",), "x2 -"), [0]),
         (Step("manager", "docker network create", ("--internal", "--subnet 10.9.1.0/24"), "n2"), [1]),
         (Step("manager", "docker network create", ("--internal", "--subnet 10.9.2.0/24"), "n2"), [0, 1]),
-        (Step("manager", f"{WITH_LOCAL_NETWORK}docker run --name c3 --network n1", ("--dns 10.77.0.1",)), [0]),
+        (Step("manager", f"{WITH_LOCAL_NETWORK}docker run --name ct3 --network n1", ("--dns 10.77.0.1",)), [0]),
         (creation("service", {"Name": "s1"}, (".Labels = {}", '.Networks[0].Target = "n2"')), [1]),
         (creation("service", {"Name": "s1"}, (".Labels = {}", '.Networks[0].Target = "n1"')), [0, 1]),
     ],

@@ -61,7 +61,14 @@ extension Worker {
         if !isFaithful, former.contains(where: { added.contains($0.name) }) { logger.notice("\(Kindness.networkReuse)") }
     }
 
-    // MARK: Silent leaders
+    // MARK: Silent leaders and isolated nodes
+
+    /// Returns the networks as Docker's gossip would show them now. The result must not be kept, because the nodes can return.
+    func withoutUnreachableTasks(_ networks: NodeNetworks) -> NodeNetworks {
+        var networks = networks
+        networks.separate(isolatedNodes, seenFrom: configuration.nodeID)
+        return silentLeader.map { networks.avoiding(node: $0.nodeID) } ?? networks
+    }
 
     /// Sends no new connections to the tasks of a leader that has fallen silent.
     ///

@@ -207,7 +207,7 @@ public actor Worker {
         var published: Int
         repeat {
             published = publications
-            await networks.update(annotated(newestNetworks))
+            await networks.update(withoutUnreachableTasks(annotated(newestNetworks)))
         } while published != publications
     }
 
@@ -215,8 +215,7 @@ public actor Worker {
     ///
     /// - Parameter new: tasks that have just arrived.
     private func annotated(_ networks: NodeNetworks, for new: [TaskRecord] = []) -> NodeNetworks {
-        var networks = silentLeader.map { networks.avoiding(node: $0.nodeID) } ?? networks
-        networks.separate(isolatedNodes, seenFrom: configuration.nodeID)
+        var networks = networks
         networks.isFaithful = isFaithful ? true : nil
         for task in new + entries.values.lazy.map(\.task).filter(\.hasLocalNetworks) where task.hasLocalNetworks {
             let hasExit = task.networks.contains { $0.localSpec.map { $0.isInternal != true } ?? false }

@@ -40,7 +40,7 @@ extension ClusterNode {
             state = .failed("cannot erase the node's part in the swarm: \(error)", state.membership)
             throw error
         }
-        state = .inactive
+        (state, hasLostAddress) = (.inactive, false)
     }
 
     /// Tells the managers, if they can be reached. Docker's nodes do not: they are down once their heartbeats are overdue.

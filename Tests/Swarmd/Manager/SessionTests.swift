@@ -178,6 +178,9 @@ import Testing
         }
         #expect(try heard { for node in ["a", "b", "new"] { open(node) } } == ["a", "b"])
         #expect(try heard { state.nodes["a"]?.value.state = .down } == [])
+        #expect(try heard { state.nodes["a"]?.value.isIsolated = true } == [])
+        #expect(try heard { state.cluster?.isFaithful = true } == ["a", "b"])
+        #expect(try heard { state.nodes["a"]?.value.isIsolated = nil } == ["a", "b"])
         #expect(try heard { state.nodes["a"]?.value.role = .manager } == ["a"])
         #expect(try heard { state.nodes["new"] = state.nodes["b"] } == ["new"])
         #expect(

@@ -65,8 +65,7 @@ extension Worker {
 
     /// Returns the networks as Docker's gossip would show them now. The result must not be kept, because the nodes can return.
     func withoutUnreachableTasks(_ networks: NodeNetworks) -> NodeNetworks {
-        var networks = networks
-        networks.separate(isolatedNodes, seenFrom: configuration.nodeID)
+        let networks = networks.separating(isolatedNodes, seenFrom: configuration.nodeID)
         return silentLeader.map { networks.avoiding(node: $0.nodeID) } ?? networks
     }
 
@@ -98,10 +97,12 @@ extension Worker {
 }
 
 extension NodeNetworks {
-    /// Removes the endpoints that a node cannot know, because it or their own node is isolated.
-    mutating func separate(_ isolated: Set<String>, seenFrom node: String) {
-        guard !isolated.isEmpty else { return }
-        endpoints = endpoints.filter { $0.value.nodeID == node || isolated.isDisjoint(with: [node, $0.value.nodeID]) }
+    /// Returns the networks without the endpoints that a node cannot know, because it or their own node is isolated.
+    func separating(_ isolated: Set<String>, seenFrom node: String) -> NodeNetworks {
+        guard !isolated.isEmpty else { return self }
+        var networks = self
+        networks.endpoints = endpoints.filter { $0.value.nodeID == node || isolated.isDisjoint(with: [node, $0.value.nodeID]) }
+        return networks
     }
 
     /// Returns the networks with the tasks of a node marked as not ready. A service keeps them if it has no others, because the

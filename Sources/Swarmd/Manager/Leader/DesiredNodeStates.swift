@@ -20,7 +20,8 @@ struct DesiredNodeStates {
         self.cluster = cluster
         nodes = state.nodes
         removed = state.removed
-        isolated = Set(state.nodes.values.lazy.map(\.value).filter { $0.isIsolated == true }.map(\.id))
+        let reported = state.nodes.values.lazy.map(\.value).filter { $0.isIsolated == true }.map(\.id)
+        isolated = cluster.isFaithful == true ? Set(reported) : []
         managers = Dictionary(state.managers.compactMap { node in node.manager.map { (node.id, $0.address) } }) { first, _ in
             first
         }

@@ -37,6 +37,8 @@ class Objects:
     losses: frozenset[tuple[str, str]] = frozenset()
     #: The IDs of the containers that were in a network when their node left the swarm, or had left one before.
     stranded: frozenset[str] = frozenset()
+    #: True if the manager may have lost its leadership without a restart.
+    had_two_managers: bool = False
 
     def after(self, former: "Objects") -> "Objects":
         """Returns the objects with their history: departures, losses, and the former value of each Raft setting that is now zero."""
@@ -51,7 +53,26 @@ class Objects:
             departures |= {(found["Id"], found["State"]["StartedAt"], name) for name in earlier.get(found["Id"], {}).keys() - networks}
             losses |= {(found["Id"], name) for name in removed & networks}
         raft = former.raft | {key: value for key, value in self.raft.items() if value}
-        return replace(self, raft=raft, departures=frozenset(departures), losses=frozenset(losses), stranded=frozenset(stranded))
+        return replace(
+            self,
+            raft=raft,
+            departures=frozenset(departures),
+            losses=frozenset(losses),
+            stranded=frozenset(stranded),
+            had_two_managers=former.had_two_managers or sum("ManagerStatus" in node for node in self.nodes) > 1,
+        )
+
+    def repeated_jobs(self) -> set[str]:
+        """Returns the names of the jobs with two tasks for the same work, neither of which has failed or was stopped."""
+        jobs = {service["ID"]: service["Spec"] for service in self.services if "JobStatus" in service}
+        work = Counter(
+            (task["ServiceID"], task["JobIteration"].get("Index"), task.get("NodeID" if "GlobalJob" in spec["Mode"] else "Slot"))
+            for task in self.tasks
+            if (spec := jobs.get(task["ServiceID"]))
+            and (task["DesiredState"] == "complete" or task["Status"]["State"] == "complete")
+            and task["Status"]["State"] not in ("failed", "rejected", "shutdown", "orphaned")
+        )
+        return {jobs[job]["Name"] for (job, _, _), count in work.items() if count > 1}
 
     def without(self, containers: set[str]) -> "Objects":
         return replace(self, containers=[(role, found) for role, found in self.containers if owner(found) not in containers])
@@ -109,6 +130,9 @@ def of_containers(objects: Objects) -> Iterator[str]:
         if name in objects.names("service"):
             continue
         yield f"{name} exists on the {role}"
+        overlays = {found["Name"] for found in objects.networks if found["Driver"] == "overlay"} & networks.keys()
+        if overlays and overlays != networks.keys():
+            yield f"{name} has overlay and local networks"
         if not networks:
             yield f"{name} has no network"
         yield from (f"{name} is not in {network}" for network in NETWORKS if network not in networks)
@@ -149,11 +173,8 @@ def of_service(service: Any, objects: Objects) -> Iterator[str]:
         reserved.get(key, 0) > offer[key] for offer in offers for key in ("NanoCPUs", "MemoryBytes")
     ):
         yield "reserves more than a node has"
-    if "GlobalJob" in spec["Mode"]:
-        run = (service["ID"], service["JobStatus"]["JobIteration"], "complete")
-        nodes = [task["NodeID"] for task in objects.tasks if (task["ServiceID"], task.get("JobIteration"), task["Status"]["State"]) == run]
-        if len(nodes) > len(set(nodes)):
-            yield f"has completed again on one of its {len(set(nodes))} nodes"
+    if objects.had_two_managers:
+        yield "is in a swarm that has had two managers"
     yield from of_previous_spec(service, objects)
 
 

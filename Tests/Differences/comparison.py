@@ -32,7 +32,7 @@ class Outcome:
     #: The facts of swarmd, and those of Docker.
     facts: tuple[Facts, ...]
     differences: list[Difference]
-    #: Empty if a swarm does not answer or its tasks keep failing. The facts then only say that.
+    #: Empty if a swarm does not answer, repeats a job, or its tasks keep failing. The facts then only say that.
     observations: tuple[Observation, ...] = field(default=(), repr=False)
     #: True if both managers are locked or have lost their quorum. Later steps can end that.
     is_refused: bool = False
@@ -108,6 +108,10 @@ class Comparison:
                         raise refusals[0]
                     return refused(step, results, before, refusals)
                 seen = tuple(answer for answer in answers if isinstance(answer, Observation))
+                repeated = [{f"job {name} runs twice": {"true"} for name in observation.objects.repeated_jobs()} for observation in seen]
+                if repeated[0] != repeated[1]:
+                    # All counts differ from now on, and Docker may repeat the job without end.
+                    return Outcome(step, tuple(repeated), [explained(found, step, objects, seen) for found in compare(*repeated)])
                 failures = [observation.failures(before[side].tasks if before else ()) for side, observation in enumerate(seen)]
                 if all(failures) or (any(failures) and now > start + limit):
                     # Such swarms never become quiet, and only the errors do not depend on the instant.

@@ -112,7 +112,7 @@ class Observation:
     def _lacks_peers(self) -> bool:
         """True until Docker's worker has joined the gossip again. After a restart of the manager, it tries once a minute."""
         ready = sum(node["Status"]["State"] == "ready" for node in self.objects.nodes)
-        return any(0 < len(network.get("Peers") or ()) < ready for network in self._ingress)
+        return self._swarm.uses_engine and any(0 < len(network.get("Peers") or ()) < ready for network in self._ingress)
 
     @property
     def has_waiting_tasks(self) -> bool:

@@ -101,6 +101,7 @@ class Typist:
         self._options = options
         self._specification = specification
         self._created: list[str] = []
+        #: The node of each container. The facts of two containers with one name would be mixed.
         self._places: dict[str, str] = {}
         #: The mode of the stack's job, while the stack is deployed.
         self._job_mode: str | None = None
@@ -220,7 +221,7 @@ class Typist:
 
     def _move_container(self) -> list[Step]:
         """Returns steps in which one container joins and leaves networks in turn. Single draws seldom form such a chain."""
-        role, first = self._one(*ROLES), self._one("n1", "n1", "n3")
+        role, first = self._places.get("ct3", self._one(*ROLES)), self._one("n1", "n1", "n3")
         steps = [] if "n2" in self._created else [self._create_network(), self._create_service()]
         run = f"{WITH_LOCAL_NETWORK}docker run -d --name ct3 --network {first}"
         steps.append(Step(role, run, self._maybe(0.2, "dns"), f"busybox {shlex.join(SERVER)}"))
@@ -249,6 +250,7 @@ class Typist:
         return Step("manager", f"echo {file} | docker stack deploy -d -c -", self._random.choice([(), ("--prune",)]), "st")
 
     def _compose(self) -> Step:
+        self._places["ct3"] = "manager"
         network = self._old(NETWORKS)
         place = self._random.choice([{}, {"ipv4_address": f"10.9.{network[1]}.60"}])
         service = {"image": "busybox", "container_name": "ct3", "command": SERVER, "networks": {network: place}}

@@ -61,7 +61,7 @@ class Swarm:
     def __init__(self, first: int, *, uses_engine: bool) -> None:
         self.machines = {role: f"node-{first + index}" for index, role in enumerate(ROLES)}
         self.addresses = {role: f"10.77.0.{10 + first + index}" for index, role in enumerate(ROLES)}
-        self._uses_engine = uses_engine
+        self.uses_engine = uses_engine
         self._create(uses_engine)
         for role in ROLES:
             self.require(role, f"echo 127.0.1.1 {role} >>/etc/hosts && hostname {role} && docker pull -q busybox")
@@ -117,7 +117,7 @@ class Swarm:
         """Removes everything, and forms a new swarm."""
         self._form()
         # On a busy host, a node of Swarm mode can join without its networks, and stays so until its engine restarts.
-        if self._uses_engine and any(self.run(role, AWAIT_NETWORKS).status != 0 for role in ROLES):
+        if self.uses_engine and any(self.run(role, AWAIT_NETWORKS).status != 0 for role in ROLES):
             for role in ROLES:
                 self.run(role, "docker swarm leave --force; systemctl restart docker")
             self._form()

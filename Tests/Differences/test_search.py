@@ -94,3 +94,22 @@ def test_only_a_removed_secret_excuses_a_refused_rollback(secret: str, reasons: 
 )
 def test_a_mistake_comes_alone(step: Step, kept: list[int]) -> None:
     assert with_one_mistake(step, OBJECTS).options == tuple(step.options[index] for index in kept)
+
+
+@pytest.mark.parametrize(
+    ("mode", "change", "is_repeated"),
+    [
+        ("ReplicatedJob", {"NodeID": "other"}, True),
+        ("ReplicatedJob", {"Status": {"State": "pending"}}, True),
+        ("ReplicatedJob", {"Slot": 1}, False),
+        ("ReplicatedJob", {"JobIteration": {"Index": 1}}, False),
+        ("ReplicatedJob", {"Status": {"State": "failed"}}, False),
+        ("ReplicatedJob", {"Status": {"State": "running"}, "DesiredState": "shutdown"}, False),
+        ("GlobalJob", {"DesiredState": "shutdown"}, True),
+        ("GlobalJob", {"NodeID": "other"}, False),
+    ],
+)
+def test_only_a_second_task_for_the_same_work_repeats_a_job(mode: str, change: dict[str, object], is_repeated: bool) -> None:
+    job = {"ID": "4", "Spec": {"Name": "s1", "Mode": {mode: {}}}, "JobStatus": {}}
+    task = {"ServiceID": "4", "NodeID": "5", "JobIteration": {}, "DesiredState": "complete", "Status": {"State": "complete"}}
+    assert Objects(services=[job], tasks=[task, {**task, **change}]).repeated_jobs() == ({"s1"} if is_repeated else set())

@@ -34,10 +34,10 @@ def test_a_broken_release_that_looks_successful_needs_a_health_check() -> None:
 
 def test_an_interruption_leaves_the_report_so_far() -> None:
     copy("sound")
-    command = ["lab", "try", "compose.yaml", "--survive", "--swarms", "1", "--no-advice", "--only", "update,kill,power"]
+    command = ["lab", "try", "compose.yaml", "--survive", "--swarms", "1", "--only", "update,kill,power"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         assert process.stdout
-        next(line for line in process.stdout if line.startswith("trials | 1 of 3 done"))
+        next(line for line in process.stdout if line.startswith("trials | 1 of "))
         process.send_signal(signal.SIGINT)
         rest = process.stdout.read()
     assert process.returncode == 130

@@ -64,15 +64,30 @@ class Objects:
 
     def repeated_jobs(self) -> set[str]:
         """Returns the names of the jobs with two tasks for the same work, neither of which has failed or was stopped."""
-        jobs = {service["ID"]: service["Spec"] for service in self.services if "JobStatus" in service}
-        work = Counter(
-            (task["ServiceID"], task["JobIteration"].get("Index"), task.get("NodeID" if "GlobalJob" in spec["Mode"] else "Slot"))
-            for task in self.tasks
-            if (spec := jobs.get(task["ServiceID"]))
-            and (task["DesiredState"] == "complete" or task["Status"]["State"] == "complete")
+        counts = Counter(
+            (job["Spec"]["Name"], task["JobIteration"].get("Index"), work)
+            for job, work, task in self._job_tasks()
+            if (task["DesiredState"] == "complete" or task["Status"]["State"] == "complete")
             and task["Status"]["State"] not in ("failed", "rejected", "shutdown", "orphaned")
         )
-        return {jobs[job]["Name"] for (job, _, _), count in work.items() if count > 1}
+        return {name for (name, _, _), count in counts.items() if count > 1}
+
+    def completed_work(self) -> Counter[str]:
+        """Returns the number of slots or nodes in which the latest run of each job is complete. Repeats do not count."""
+        done = {
+            (job["Spec"]["Name"], work)
+            for job, work, task in self._job_tasks()
+            if task["Status"]["State"] == "complete"
+            and task["JobIteration"].get("Index", 0) == job["JobStatus"]["JobIteration"].get("Index", 0)
+        }
+        return Counter(name for name, _ in done)
+
+    def _job_tasks(self) -> Iterator[tuple[Any, str, Any]]:
+        """Yields each task of a job, after the job and the task's work: its slot, or its node in a global job."""
+        jobs = {service["ID"]: service for service in self.services if "JobStatus" in service}
+        for task in self.tasks:
+            if job := jobs.get(task["ServiceID"]):
+                yield job, str(task.get("NodeID" if "GlobalJob" in job["Spec"]["Mode"] else "Slot", 0)), task
 
     def without(self, containers: set[str]) -> "Objects":
         return replace(self, containers=[(role, found) for role, found in self.containers if owner(found) not in containers])
@@ -130,9 +145,6 @@ def of_containers(objects: Objects) -> Iterator[str]:
         if name in objects.names("service"):
             continue
         yield f"{name} exists on the {role}"
-        overlays = {found["Name"] for found in objects.networks if found["Driver"] == "overlay"} & networks.keys()
-        if overlays and overlays != networks.keys():
-            yield f"{name} has overlay and local networks"
         if not networks:
             yield f"{name} has no network"
         yield from (f"{name} is not in {network}" for network in NETWORKS if network not in networks)

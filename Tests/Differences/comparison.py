@@ -108,14 +108,20 @@ class Comparison:
                         raise refusals[0]
                     return refused(step, results, before, refusals)
                 seen = tuple(answer for answer in answers if isinstance(answer, Observation))
-                repeated = [{f"job {name} runs twice": {"true"} for name in observation.objects.repeated_jobs()} for observation in seen]
-                if repeated[0] != repeated[1]:
-                    # All counts differ from now on, and Docker may repeat the job without end.
-                    return Outcome(step, tuple(repeated), [explained(found, step, objects, seen) for found in compare(*repeated)])
+                if seen[0].objects.repeated_jobs() != seen[1].objects.repeated_jobs():
+                    # The counts of tasks differ from now on, and Docker may repeat the job without end.
+                    facts = [job_facts(observation.objects) for observation in seen]
+                    if facts != last or not seen[0].is_quiet:
+                        last, changed = facts, now
+                    if now < min(changed + patience, start + limit):
+                        continue
+                    for side, observation in enumerate(seen):
+                        facts[side] |= command_facts(observation, step, results[side], before[side] if before else observation)
+                    return final_outcome(step, facts, objects, seen)
                 failures = [observation.failures(before[side].tasks if before else ()) for side, observation in enumerate(seen)]
                 if all(failures) or (any(failures) and now > start + limit):
                     # Such swarms never become quiet, and only the errors do not depend on the instant.
-                    return Outcome(step, tuple(failures), [explained(found, step, objects, seen) for found in compare(*failures)])
+                    return final_outcome(step, failures, objects, seen)
                 if any(failures):
                     continue
                 if any(observation.has_waiting_tasks for observation in seen):
@@ -160,6 +166,17 @@ def refused(step: Step, results: tuple[Result, ...], before: tuple[Observation, 
     for side, former in enumerate(before):
         facts[side].update(command_facts(former, step, results[side], former))
     return Outcome(step, facts, compare(*facts), is_refused=True)
+
+
+def job_facts(objects: Objects) -> Facts:
+    """Returns which jobs run twice, and how much of its work each has done."""
+    repeats = {f"job {name} runs twice": {"true"} for name in objects.repeated_jobs()}
+    return repeats | {f"job {name} has completed": {str(count)} for name, count in objects.completed_work().items()}
+
+
+def final_outcome(step: Step, facts: list[Facts], before: Objects, after: tuple[Observation, ...]) -> Outcome:
+    """Returns an outcome that ends the sequence, with the only facts that can still be compared."""
+    return Outcome(step, tuple(facts), [explained(found, step, before, after) for found in compare(*facts)])
 
 
 def explained(difference: Difference, step: Step, before: Objects, after: tuple[Observation, ...]) -> Difference:

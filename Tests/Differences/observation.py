@@ -364,7 +364,10 @@ class Observation:
                 self._add(f"inside {name} file {path}", f"{status} {lines}")
 
     def _split_hosts(self, name: str, lines: list[str], container: Any) -> Iterator[str]:
-        """Yields the lines of /etc/hosts. Those with the container's address in `ingress`, or with a former one, become facts."""
+        """Yields the lines of /etc/hosts, the container's own with the kind of their network.
+
+        Those with its address in `ingress`, or with a former one, become facts instead.
+        """
         networks = {endpoint["IPAddress"]: network for network, endpoint in container["NetworkSettings"]["Networks"].items()}
         for line in lines:
             address, *names = line.split()
@@ -375,7 +378,7 @@ class Observation:
             elif network == "ingress":
                 self._add(f"inside {name} has its address in ingress in /etc/hosts", " ".join(names))
             else:
-                yield line
+                yield f"{line} @{'internal' if self._is_internal(network) else 'overlay' if self._is_overlay(network) else 'local'}"
 
     def _is_stranded(self, task: Any) -> bool:
         """Returns True if the swarm has given up a task, and its node cannot report the end."""

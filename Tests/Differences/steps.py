@@ -101,7 +101,7 @@ class Typist:
         self._options = options
         self._specification = specification
         self._created: list[str] = []
-        #: The node of each container. The facts of two containers with one name would be mixed.
+        #: The node of each container.
         self._places: dict[str, str] = {}
         #: The mode of the stack's job, while the stack is deployed.
         self._job_mode: str | None = None
@@ -221,8 +221,11 @@ class Typist:
 
     def _move_container(self) -> list[Step]:
         """Returns steps in which one container joins and leaves networks in turn. Single draws seldom form such a chain."""
-        role, first = self._places.get("ct3", self._one(*ROLES)), self._one("n1", "n1", "n3")
+        role, first = self._one(*ROLES), self._one("n1", "n1", "n3")
         steps = [] if "n2" in self._created else [self._create_network(), self._create_service()]
+        if "ct3" in self._places:
+            # The facts of two containers with one name would be mixed.
+            steps.append(Step(self._places["ct3"], "docker rm -f", (), "ct3"))
         run = f"{WITH_LOCAL_NETWORK}docker run -d --name ct3 --network {first}"
         steps.append(Step(role, run, self._maybe(0.2, "dns"), f"busybox {shlex.join(SERVER)}"))
         joined = {first}

@@ -74,6 +74,13 @@ def test_refusal_needs_a_reason(example: Difference) -> None:
     assert example.circumstances or not example.is_final
 
 
+@pytest.mark.parametrize(
+    "example", [example for example in EXAMPLES if example.path.endswith("file /etc/hosts")], ids=lambda example: example.path
+)
+def test_the_opposite_difference_in_hosts_is_reported(example: Difference) -> None:
+    assert not INTENDED.accepts(replace(example, ours=example.dockers, dockers=example.ours))
+
+
 def next_to(path: str, /, **changes: Any) -> Difference:
     """Returns the first example with a path, after changes that turn it into a defect."""
     return replace(next(example for example in EXAMPLES if re.fullmatch(path, example.path)), **changes)

@@ -1,12 +1,13 @@
 """Which findings fail the search, and which steps it runs. These tests need no machines."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import cast
 
 import pytest
 from circumstances import Objects, of_objects, of_step, with_one_mistake
-from comparison import Comparison, Outcome, compare
-from findings import MISSING
+from comparison import Comparison, Outcome, compare, job_facts
+from findings import MISSING, Intended
 from observation import Observation
 from search import Finding, confirmed
 from steps import WITH_LOCAL_NETWORK, Step, creation
@@ -113,3 +114,20 @@ def test_only_a_second_task_for_the_same_work_repeats_a_job(mode: str, change: d
     job = {"ID": "4", "Spec": {"Name": "s1", "Mode": {mode: {}}}, "JobStatus": {}}
     task = {"ServiceID": "4", "NodeID": "5", "JobIteration": {}, "DesiredState": "complete", "Status": {"State": "complete"}}
     assert Objects(services=[job], tasks=[task, {**task, **change}]).repeated_jobs() == ({"s1"} if is_repeated else set())
+
+
+@pytest.mark.parametrize(
+    ("second", "unintended"),
+    [
+        ({}, []),
+        ({"Status": {"State": "pending"}}, ["job s1 has completed"]),
+        ({"JobIteration": {}}, ["job s1 has completed"]),
+    ],
+)
+def test_a_job_that_docker_repeats_still_has_to_complete_on_each_node(second: dict[str, object], unintended: list[str]) -> None:
+    job = {"ID": "4", "Spec": {"Name": "s1", "Mode": {"GlobalJob": {}}}, "JobStatus": {"JobIteration": {"Index": 1}}}
+    task = {"ServiceID": "4", "NodeID": "5", "JobIteration": {"Index": 1}, "DesiredState": "complete", "Status": {"State": "complete"}}
+    other = {**task, "NodeID": "6"}
+    ours, dockers = (job_facts(Objects(services=[job], tasks=tasks)) for tasks in ([task, {**other, **second}], [task, other, other]))
+    differences = [replace(found, circumstances=("s1 has the mode GlobalJob",)) for found in compare(ours, dockers)]
+    assert [found.path for found in differences if not Intended.load().accepts(found)] == unintended

@@ -37,7 +37,7 @@ def test_an_interruption_leaves_the_report_so_far() -> None:
     command = ["lab", "try", "compose.yaml", "--survive", "--swarms", "1", "--only", "update,kill,power"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         assert process.stdout
-        next(line for line in process.stdout if line.startswith("trials | 1 of "))
+        next(line for line in process.stdout if line.startswith("trials | 1 of 6 done"))
         process.send_signal(signal.SIGINT)
         rest = process.stdout.read()
     assert process.returncode == 130

@@ -37,7 +37,8 @@ struct ConntrackKernelTests {
         let connection = try #require(try conntrack.connections().first { $0.reply.source == backend })
         #expect(connection.original.destination == virtual && connection.original.destinationPort == 700)
         #expect(connection.original.transport == UInt8(IPPROTO_UDP))
-        #expect(try conntrack.connections(transport: UInt8(IPPROTO_UDP)).contains(connection))
+        // The entry's timeout runs down between two listings.
+        #expect(try conntrack.connections(transport: UInt8(IPPROTO_UDP)).map(\.original).contains(connection.original))
         #expect(try conntrack.connections(transport: UInt8(IPPROTO_TCP)).isEmpty)
         #expect(try conntrack.forget(connection))
         #expect(try !conntrack.forget(connection))

@@ -62,6 +62,17 @@ class Objects:
             had_two_managers=former.had_two_managers or sum("ManagerStatus" in node for node in self.nodes) > 1,
         )
 
+    def irreplaceable_tasks(self) -> dict[tuple[str, int], str | None]:
+        """Returns the hostname of each running replica with the restart condition `none`, by its service and slot."""
+        names = {service["ID"]: service["Spec"]["Name"] for service in self.services}
+        hostnames = {node["ID"]: node["Description"].get("Hostname") for node in self.nodes}
+        return {
+            (names[task["ServiceID"]], task["Slot"]): hostnames.get(task["NodeID"])
+            for task in self.tasks
+            if task["ServiceID"] in names and task.get("Slot") and task["DesiredState"] == task["Status"]["State"] == "running"
+            if task["Spec"].get("RestartPolicy", {}).get("Condition") == "none"
+        }
+
     def repeated_jobs(self) -> set[str]:
         """Returns the names of the jobs with two tasks for the same work, neither of which has failed or was stopped."""
         counts = Counter(

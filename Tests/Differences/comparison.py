@@ -38,6 +38,41 @@ class Outcome:
     is_refused: bool = False
 
 
+@dataclass
+class Wait:
+    """The wait for both swarms to settle after a step. Times are in seconds since the step."""
+
+    patience: float
+    limit: float
+    now: float = 0
+    _start: float = field(default_factory=time.monotonic)
+    _changed: float = 0
+    _facts: list[Facts] = field(default_factory=list)
+
+    def pause(self) -> None:
+        time.sleep(0.25)
+        self.now = time.monotonic() - self._start
+
+    def record(self, facts: list[Facts], *, is_quiet: bool) -> bool:
+        """Returns True if the swarms are quiet, and show the same facts as last time."""
+        is_steady = is_quiet and facts == self._facts
+        if not is_steady:
+            self._facts, self._changed = facts, self.now
+        return is_steady
+
+    def extend(self) -> None:
+        """Postpones the limit for tasks that wait for their predecessors."""
+        self.limit = max(self.limit, min(self.now + 2 * self.patience, WAITING_LIMIT))
+
+    @property
+    def has_timed_out(self) -> bool:
+        return self.now > self.limit
+
+    @property
+    def is_over(self) -> bool:
+        return self.has_timed_out or self.now > self._changed + self.patience
+
+
 class Comparison:
     def __init__(self, ours: Swarm, dockers: Swarm, accepts: Callable[[Difference], bool]) -> None:
         #: The outcome of each step of the latest run.
@@ -94,13 +129,11 @@ class Comparison:
         """Runs a step. Then waits until both swarms are quiet and alike, or have been different for long enough."""
         since = time.time()
         results = self._run(step)
-        start = changed = time.monotonic()
-        patience = PATIENCE * self._swarms[0].slowness
-        limit: float = LIMIT * self._swarms[0].slowness
-        last: list[Facts] = []
+        wait = Wait(PATIENCE * self._swarms[0].slowness, LIMIT * self._swarms[0].slowness)
+        # A job has run twice even if its second task is deleted meanwhile.
+        repeated: list[set[str]] = [set(), set()]
         while True:
-            time.sleep(0.25)
-            now = time.monotonic()
+            wait.pause()
             try:
                 answers = self._both(lambda swarm: observed(swarm, since))
                 if refusals := [answer for answer in answers if isinstance(answer, RefusalError)]:
@@ -108,33 +141,32 @@ class Comparison:
                         raise refusals[0]
                     return refused(step, results, before, refusals)
                 seen = tuple(answer for answer in answers if isinstance(answer, Observation))
-                if seen[0].objects.repeated_jobs() != seen[1].objects.repeated_jobs():
+                repeated = [repeated[side] | observation.objects.repeated_jobs() for side, observation in enumerate(seen)]
+                if repeated[0] != repeated[1]:
                     # The counts of tasks differ from now on, and Docker may repeat the job without end.
-                    facts = [job_facts(observation.objects) for observation in seen]
-                    if facts != last or not seen[0].is_quiet:
-                        last, changed = facts, now
-                    if now < min(changed + patience, start + limit):
+                    facts = [job_facts(observation.objects, repeated[side]) for side, observation in enumerate(seen)]
+                    wait.record(facts, is_quiet=seen[0].is_quiet)
+                    if not wait.is_over:
                         continue
                     for side, observation in enumerate(seen):
                         facts[side] |= command_facts(observation, step, results[side], before[side] if before else observation)
                     return final_outcome(step, facts, objects, seen)
                 failures = [observation.failures(before[side].tasks if before else ()) for side, observation in enumerate(seen)]
-                if all(failures) or (any(failures) and now > start + limit):
+                if all(failures) or (any(failures) and wait.has_timed_out):
                     # Such swarms never become quiet, and only the errors do not depend on the instant.
                     return final_outcome(step, failures, objects, seen)
                 if any(failures):
                     continue
                 if any(observation.has_waiting_tasks for observation in seen):
-                    limit = max(limit, min(now - start + 2 * patience, WAITING_LIMIT))
+                    wait.extend()
                 facts = [dict(observation.facts) for observation in seen]
-                if facts != last or not all(observation.is_quiet for observation in seen):
-                    last, changed = facts, now
-                    if now < start + limit:
-                        continue
+                is_steady = wait.record(facts, is_quiet=all(observation.is_quiet for observation in seen))
+                if not is_steady and not wait.has_timed_out:
+                    continue
                 with ThreadPoolExecutor(2) as threads:
                     list(threads.map(Observation.probe, seen))
             except UnavailableError as error:
-                if now > start + limit:
+                if wait.has_timed_out:
                     errors = tuple({"a swarm does not answer": {str(error)}} if swarm is error.swarm else {} for swarm in self._swarms)
                     return Outcome(step, errors, compare(*errors))
                 continue
@@ -142,7 +174,7 @@ class Comparison:
                 add_command(observation, step, results[side], before[side] if before else observation)
             differences = [explained(found, step, objects, seen) for found in compare(seen[0].facts, seen[1].facts)]
             passing = [found for found in differences if self._is_new(found, known) and not found.is_final]
-            if any(found.parts_swarms for found in differences) or not passing or now > min(changed + patience, start + limit):
+            if any(found.parts_swarms for found in differences) or not passing or wait.is_over:
                 return Outcome(step, (seen[0].facts, seen[1].facts), differences, seen)
 
     def _is_new(self, difference: Difference, known: set[str]) -> bool:
@@ -168,9 +200,9 @@ def refused(step: Step, results: tuple[Result, ...], before: tuple[Observation, 
     return Outcome(step, facts, compare(*facts), is_refused=True)
 
 
-def job_facts(objects: Objects) -> Facts:
+def job_facts(objects: Objects, repeated: set[str]) -> Facts:
     """Returns which jobs run twice, and how much of its work each has done."""
-    repeats = {f"job {name} runs twice": {"true"} for name in objects.repeated_jobs()}
+    repeats = {f"job {name} runs twice": {"true"} for name in repeated}
     return repeats | {f"job {name} has completed": {str(count)} for name, count in objects.completed_work().items()}
 
 
@@ -192,8 +224,11 @@ def explained(difference: Difference, step: Step, before: Objects, after: tuple[
 def shows_choice_of_nodes(before: tuple[Observation, ...], after: tuple[Observation, ...]) -> bool:
     """Returns True if the swarms have placed tasks differently, and that decides which of them a step ends.
 
-    That is so if a service gets other constraints, and if a node is drained while the other one is paused and cannot take its tasks.
+    That is so if a node loses tasks that are not replaced, if a service gets other constraints, and if a node is drained while the
+    other one is paused and cannot take its tasks.
     """
+    if loses_other_slots([side.objects for side in before], [side.objects for side in after]):
+        return True
     earlier = before[1].constraints
     changed = [name for name, present in after[1].constraints.items() if present != earlier.get(name, present)]
     if any(before[0].services_on(role)[name] != before[1].services_on(role)[name] for name in changed for role in ROLES):
@@ -202,6 +237,13 @@ def shows_choice_of_nodes(before: tuple[Observation, ...], after: tuple[Observat
     if ours != dockers or "pause" not in ours.values():
         return False
     return any(state == "drain" and before[0].services_on(role) != before[1].services_on(role) for role, state in ours.items())
+
+
+def loses_other_slots(before: list[Objects], after: list[Objects]) -> bool:
+    """Returns True if both swarms have lost exactly the irreplaceable tasks of the same node, but that node had different ones."""
+    places = [objects.irreplaceable_tasks() for objects in before]
+    lost = [places[side].keys() - objects.irreplaceable_tasks().keys() for side, objects in enumerate(after)]
+    return lost[0] != lost[1] and any(lost == [{task for task, node in side.items() if node == role} for side in places] for role in ROLES)
 
 
 def add_command(after: Observation, step: Step, result: Result, before: Observation) -> None:

@@ -6,7 +6,7 @@ from typing import cast
 
 import pytest
 from circumstances import Objects, of_objects, of_step, with_one_mistake
-from comparison import Comparison, Outcome, compare, job_facts
+from comparison import Comparison, Outcome, compare, job_facts, loses_other_slots
 from findings import MISSING, Intended
 from observation import Observation
 from search import Finding, confirmed
@@ -128,6 +128,36 @@ def test_a_job_that_docker_repeats_still_has_to_complete_on_each_node(second: di
     job = {"ID": "4", "Spec": {"Name": "s1", "Mode": {"GlobalJob": {}}}, "JobStatus": {"JobIteration": {"Index": 1}}}
     task = {"ServiceID": "4", "NodeID": "5", "JobIteration": {"Index": 1}, "DesiredState": "complete", "Status": {"State": "complete"}}
     other = {**task, "NodeID": "6"}
-    ours, dockers = (job_facts(Objects(services=[job], tasks=tasks)) for tasks in ([task, {**other, **second}], [task, other, other]))
+    sides = [Objects(services=[job], tasks=tasks) for tasks in ([task, {**other, **second}], [task, other, other])]
+    ours, dockers = (job_facts(objects, objects.repeated_jobs()) for objects in sides)
     differences = [replace(found, circumstances=("s1 has the mode GlobalJob",)) for found in compare(ours, dockers)]
     assert [found.path for found in differences if not Intended.load().accepts(found)] == unintended
+
+
+def replicas(places: str, condition: str) -> Objects:
+    """Returns a service whose slots run on the manager (m), on the worker (w), or not at all (-)."""
+    task = {"ServiceID": "4", "DesiredState": "running", "Spec": {"RestartPolicy": {"Condition": condition}}}
+    return Objects(
+        services=[{"ID": "4", "Spec": {"Name": "s1"}}],
+        nodes=[{"ID": role[0], "Description": {"Hostname": role}} for role in ("manager", "worker")],
+        tasks=[
+            {**task, "Slot": slot, "NodeID": node, "Status": {"State": "failed" if node == "-" else "running"}}
+            for slot, node in enumerate(places, 1)
+        ],
+    )
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "condition", "is_chance"),
+    [
+        pytest.param("mw wm", "m- -m", "none", True, id="the worker had another slot"),
+        pytest.param("m w", "m -", "none", True, id="only one worker had the task"),
+        pytest.param("mw wm", "m- -m", "any", False, id="the tasks should be replaced"),
+        pytest.param("mw mw", "m- m-", "none", False, id="the swarms are still alike"),
+        pytest.param("mw wm", "mw -m", "none", False, id="swarmd keeps its task"),
+        pytest.param("mw wm", "-- -m", "none", False, id="swarmd loses both tasks"),
+        pytest.param("mw mw", "-w m-", "none", False, id="swarmd loses the other node's task"),
+    ],
+)
+def test_only_the_choice_of_nodes_excuses_other_lost_slots(before: str, after: str, condition: str, is_chance: bool) -> None:
+    assert loses_other_slots(*([replicas(side, condition) for side in sides.split()] for sides in (before, after))) == is_chance

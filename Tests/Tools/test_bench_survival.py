@@ -59,6 +59,28 @@ def test_a_difference_fails(key: str, value: str, remark: str) -> None:
     assert remark in sh(BENCH, fails=True)
 
 
+@pytest.mark.parametrize(
+    ("key", "values", "remark", "fails"),
+    [
+        ("outage", [90, 31, 10], "31 (10 to 90)", False),
+        ("outage", [30, 41, 42], "the outage differs", True),
+        ("outage", [30, "never", 30], "varies", True),
+        ("verdict", ["survived", "failed", "survived"], "varies", True),
+        ("change", ["replicas: 2", "init: true", "replicas: 2"], "only some rounds", True),
+    ],
+)
+def test_rounds_take_turns_and_may_differ_only_in_seconds(key: str, values: list[str], remark: str, fails: bool) -> None:
+    for count, value in enumerate(values, 1):
+        write("swarmd", **{key: value})
+        sh(f"{BENCH} --rounds {count} || true")
+    assert remark in sh(f"{BENCH} --rounds 3", fails=fails)
+    assert Path("runs").read_text().split() == ["engine", "swarmd"] * 3
+
+
+def test_no_rounds_are_no_agreement() -> None:
+    assert "1 or more" in sh(f"{BENCH} --rounds 0", fails=True)
+
+
 def test_an_error_on_both_sides_is_no_agreement() -> None:
     for orchestrator in ("engine", "swarmd"):
         write(orchestrator, verdict="error")

@@ -9,6 +9,9 @@ import Synchronization
 
 /// A node that says whatever a test wants, with a valid certificate.
 struct HandmadeNode: Sendable {
+    /// The time limit for connecting. It is long because, unlike an agent, this node does not try again.
+    static let timeout: Duration = .seconds(120)
+
     /// `host:port`.
     let manager: String
     var credentials: NodeCredentials
@@ -17,7 +20,8 @@ struct HandmadeNode: Sendable {
 
     func call<Answer: Sendable>(_ body: (ManagerConnection.Client) async throws -> Answer) async throws -> Answer {
         try await ManagerConnection.with(
-            manager, tls: try ClientTLS.node(credentials), group: MultiThreadedEventLoopGroup.singleton, body)
+            manager, tls: try ClientTLS.node(credentials), timeout: Self.timeout, group: MultiThreadedEventLoopGroup.singleton,
+            body)
     }
 
     /// Returns the code with which the manager refuses a call; nil if it does not.
@@ -85,7 +89,10 @@ final class HandmadeSession: Sendable {
         func serialize<Output: GRPCContiguousBytes>(_ message: [UInt8]) -> Output { Output(message) }
     }
 
-    private final class Memory: Sendable { let knowledge = Mutex(Knowledge()) }
+    private final class Memory: Sendable {
+        let knowledge = Mutex(Knowledge())
+        let failure = Mutex<(any Error)?>(nil)
+    }
 
     private let memory = Memory()
     private let outgoing: AsyncStream<[UInt8]>.Continuation
@@ -112,6 +119,7 @@ final class HandmadeSession: Sendable {
                 }
                 return nil
             } catch {
+                memory.failure.withLock { $0 = error }
                 return error as? RPCError ?? RPCError(code: .unavailable, message: "\(error)")
             }
         }
@@ -136,7 +144,15 @@ final class HandmadeSession: Sendable {
     /// Waits until the manager ends the session, and returns the reason.
     func end() async -> RPCError? { await session.value }
 
-    func wait(for what: String, _ isTrue: (Knowledge) -> Bool) async throws { try await eventually(what) { isTrue(knowledge) } }
+    /// Waits until the leader has said something. Throws the session's error if it fails first.
+    func wait(for what: String, _ isTrue: (Knowledge) -> Bool) async throws {
+        try await eventually(what) {
+            let failure = memory.failure.withLock { $0 }
+            if isTrue(knowledge) { return true }
+            if let failure { throw failure }
+            return false
+        }
+    }
 }
 
 extension WireNodeReport {

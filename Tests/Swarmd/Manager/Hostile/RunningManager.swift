@@ -62,8 +62,12 @@ final class RunningManager: Sendable {
             now: Self.now)
         self.manager = manager
         work = Task { try await manager.run() }
-        address = "127.0.0.1:\(await manager.port ?? 0)"
-        while manager.leaderTerm.current == nil { try await Task.sleep(for: .milliseconds(1)) }
+        guard let port = await manager.port else {
+            try await work.value
+            throw NeverCame(what: "management port")
+        }
+        address = "127.0.0.1:\(port)"
+        try await eventually("leader's term") { manager.leaderTerm.current != nil }
     }
 
     deinit { work.cancel() }
@@ -84,7 +88,8 @@ final class RunningManager: Sendable {
             $0.versions = versions.wire
         }
         let response = try await ManagerConnection.with(
-            address, tls: try ClientTLS.joining(key, roots: TrustRoots(plan.root)), group: MultiThreadedEventLoopGroup.singleton
+            address, tls: try ClientTLS.joining(key, roots: TrustRoots(plan.root)), timeout: HandmadeNode.timeout,
+            group: MultiThreadedEventLoopGroup.singleton
         ) { try await WireCertificateAuthority.Client(wrapping: $0).issueNodeCertificate(request) }
         return HandmadeNode(manager: address, credentials: try NodeCredentials(response, key: key))
     }

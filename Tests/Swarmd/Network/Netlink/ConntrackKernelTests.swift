@@ -37,8 +37,10 @@ struct ConntrackKernelTests {
         let connection = try #require(try conntrack.connections().first { $0.reply.source == backend })
         #expect(connection.original.destination == virtual && connection.original.destinationPort == 700)
         #expect(connection.original.transport == UInt8(IPPROTO_UDP))
+        var filtered = try #require(try conntrack.connections(transport: UInt8(IPPROTO_UDP)).first { $0.reply.source == backend })
         // The entry's timeout runs down between two listings.
-        #expect(try conntrack.connections(transport: UInt8(IPPROTO_UDP)).map(\.original).contains(connection.original))
+        filtered.timeout = connection.timeout
+        #expect(filtered == connection)
         #expect(try conntrack.connections(transport: UInt8(IPPROTO_TCP)).isEmpty)
         #expect(try conntrack.forget(connection))
         #expect(try !conntrack.forget(connection))

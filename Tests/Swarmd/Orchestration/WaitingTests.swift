@@ -7,19 +7,24 @@ import Testing
 /// Events that have to end a task's wait. The leader reconsiders only what an event concerns, so a missed one stalls a service.
 @Suite struct WaitingTests {
     /// Returns a swarm of one node, in which the task of "web" has all CPUs, and that of "late" waits for them.
-    private static func fullNode() throws -> (harness: Harness, holder: String, waiting: String) {
+    private static func fullNode(_ mode: ServiceMode = Fixture.replicated(1)) throws -> (
+        harness: Harness, holder: String, waiting: String
+    ) {
         var template = TaskSpec()
         template.resources = .init(reservations: .init(nanoCPUs: 4_000_000_000))
         template.restartPolicy = RestartPolicy(condition: "none")
-        var harness = Harness(Fixture.service("web", Fixture.replicated(1), template), nodes: ["a"])
-        harness.settle()
+        var harness = Harness(Fixture.service("web", mode, template), nodes: ["a"])
+        let holder = try #require(harness.tasks.keys.first)
+        harness.report(holder, .running)
         harness.orchestrator.put(Fixture.service("late", Fixture.replicated(1), template))
         harness.decide()
-        return (harness, try #require(harness.wanted(.running).first).id, try #require(harness.wanted(.pending).first).id)
+        return (harness, holder, try #require(harness.wanted(.pending).first).id)
     }
 
-    @Test func `a task that ends makes room for a pending one`() throws {
-        var (harness, holder, waiting) = try Self.fullNode()
+    /// The leader decides nothing about the finished task of a job, so only the node's report shows that there is room.
+    @Test(arguments: [Fixture.replicated(1), ServiceMode(replicatedJob: .init(maxConcurrent: 1, totalCompletions: 1))])
+    func `a task that ends makes room for a pending one`(mode: ServiceMode) throws {
+        var (harness, holder, waiting) = try Self.fullNode(mode)
         harness.report(holder, .complete)
         #expect(harness.tasks[waiting]?.status.state == .assigned)
     }

@@ -139,6 +139,44 @@ struct NodesFaithfulTests {
         try await cluster[2].sh("docker swarm leave && docker network rm docker_gwbridge")
     }
 
+    /// Creates three pending tasks in a subnet that has six addresses, and then a second service. The gateway and the services take three.
+    private func crowdSubnet(on node: Host) async throws {
+        let create = "docker service create -d --network tiny --stop-signal KILL --name"
+        try await node.sh(
+            """
+            set -e; docker network create -d overlay --subnet 10.9.0.0/29 tiny
+            \(create) stuck --replicas 3 --constraint node.labels.zone==none busybox sleep 1d
+            until [ "$(docker service ps stuck | grep -c 'no suitable node')" = 3 ]; do sleep 0.2; done
+            \(create) web busybox sleep 1d
+            """)
+    }
+
+    @Test(arguments: Orchestrator.underTest)
+    func `pending tasks exhaust a subnet, and no error says so`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, isFaithful: true)
+        let node = cluster[1]
+        let format = "docker service ps --no-trunc --format '{{.CurrentState}}:{{.Error}}' web"
+        try await crowdSubnet(on: node)
+        try await Task.sleep(for: .seconds(5))
+        expect(try await node.sh(format), matches: "New [^:]*:")
+
+        // The task takes the only free address, so its node gets none.
+        try await node.sh("docker service scale -d stuck=2")
+        try await eventually("the task is rejected") {
+            try await node.sh(format).contains("node is missing network attachments, ip addresses may be exhausted")
+        }
+        try await node.sh("docker service rm stuck")
+        try await cluster.running(1, of: "web")
+    }
+
+    @Test(arguments: Orchestrator.swarmdOnly)
+    func `a forgiving swarm gives pending tasks no address, and notes it`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1)
+        try await crowdSubnet(on: cluster[1])
+        try await cluster.running(1, of: "web")
+        #expect(try await cluster[1].hasBeenKind("pending tasks held none"))
+    }
+
     @Test(arguments: Orchestrator.underTest)
     func `a proxy does not start before its upstream is ready`(_ orchestrator: Orchestrator) async throws {
         let node = try await Cluster(orchestrator, managers: 1, isFaithful: true)[1]

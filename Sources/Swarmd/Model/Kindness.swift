@@ -27,6 +27,7 @@ public enum Kindness: Sendable, CustomStringConvertible {
     case adaptedMTU
     case managerWithNewAddress
     case closedGossipPort
+    case addressOfPendingTask
 
     public var description: String { "more forgiving than Docker: \(comparison)" }
 
@@ -74,6 +75,8 @@ public enum Kindness: Sendable, CustomStringConvertible {
             "a worker could not reach port 7946 of any manager. With Docker, its tasks and those of other nodes do not find each other"
         case .managerWithNewAddress:
             "a manager kept its vote after its address had changed. Docker loses that vote, and the quorum if it was needed"
+        case .addressOfPendingTask:
+            "a task got an address because pending tasks held none. With Docker, they hold theirs, and the subnet is full"
         case .adaptedMTU:
             "an overlay network got a smaller MTU to fit the node's interface. Docker assumes 1500 bytes between nodes"
         }

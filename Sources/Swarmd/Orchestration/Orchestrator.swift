@@ -233,14 +233,7 @@ public struct Orchestrator {
         mayRetryScheduling = false
         guard !waiting.isEmpty else { return [] }
         var changes: [Change] = []
-        var ready: [TaskRecord] = []
-        for task in waiting {
-            if let error = services[task.serviceID]?.allocationError {
-                markPending(task.id, error, now: now, &changes)
-            } else {
-                ready.append(task)
-            }
-        }
+        let ready = waiting.compactMap { admit($0, now: now, &changes) }
         let groups = Dictionary(grouping: ready) { [$0.serviceID, String($0.specVersion), $0.nodeID == nil ? "" : $0.id] }
         for (_, group) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             let group = group.sorted { ($0.slot ?? 0, $0.id) < ($1.slot ?? 0, $1.id) }
@@ -255,7 +248,34 @@ public struct Orchestrator {
             }
         }
         forgotten.formUnion(unassigned.filter(hasOutlastedUpdate))
+        if !isFaithful, haveTakenAddressesOfPendingTasks(ready) { kindnesses.insert(.addressOfPendingTask) }
         return changes
+    }
+
+    /// Returns the task as the scheduler gets it; nil if it has to wait for an address.
+    ///
+    /// Docker allocates a task's addresses before it looks for a node. A task that gets none stays new, and shows no reason.
+    private mutating func admit(_ task: TaskRecord, now: Timestamp, _ changes: inout [Change]) -> TaskRecord? {
+        if let error = services[task.serviceID]?.allocationError {
+            if !isFaithful { markPending(task.id, error, now: now, &changes) }
+            return nil
+        }
+        guard isFaithful else { return task }
+        guard let attached = try? addresses.attach(task, withNode: false).0 else { return nil }
+        if attached != task {
+            record(attached)
+            changes.append(.update(attached))
+        }
+        return attached
+    }
+
+    /// Returns true if some of these tasks now have addresses that Docker would have given to tasks without a suitable node.
+    private func haveTakenAddressesOfPendingTasks(_ scheduled: [TaskRecord]) -> Bool {
+        let used = Set(scheduled.flatMap { tasks[$0.id]?.networks ?? [] }.map(\.networkID))
+        guard !used.isEmpty else { return false }
+        let pending = unassigned.compactMap { tasks[$0] }.filter { $0.status.error.hasPrefix(Scheduler.noSuitableNode) }
+        let wanted = pending.flatMap(addresses.networkIDs)
+        return used.contains { network in !addresses.hasRoom(for: wanted.count { $0 == network }, in: network) }
     }
 
     /// Returns true if a task has been waiting for a suitable node since before its service last changed.
@@ -272,8 +292,8 @@ public struct Orchestrator {
         changes.append(.update(task))
     }
 
-    /// Assigns a task to the scheduler's choice if its networks have addresses for the task and the node. A task that has to wait
-    /// holds no address, because others could use it.
+    /// Assigns a task to the scheduler's choice if its networks have addresses for the task and the node. Otherwise the task waits,
+    /// or is rejected in a faithful swarm, where it already holds its own addresses.
     private mutating func assign(_ task: TaskRecord, now: Timestamp, _ changes: inout [Change]) {
         do throws(AddressAllocator.Failure) {
             let (attached, peers) = try addresses.attach(task)
@@ -284,7 +304,14 @@ public struct Orchestrator {
             changes.append(.update(attached))
         } catch {
             scheduler.removeTask(task.id)
-            markPending(task.id, error.reason, now: now, &changes)
+            guard isFaithful else { return markPending(task.id, error.reason, now: now, &changes) }
+            var rejected = task
+            rejected.enter(
+                .rejected, now: now, message: "preparing",
+                error: "node is missing network attachments, ip addresses may be exhausted")
+            put(rejected, now: now)
+            wakeTimes[task.serviceID] = now
+            changes.append(.update(rejected))
         }
     }
 

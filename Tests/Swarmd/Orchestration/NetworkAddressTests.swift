@@ -13,12 +13,13 @@ import Testing
         var peers: [String: String] = [:]
         var now = Fixture.start
 
-        init(_ networks: [Network], nodes: Int = 2) {
+        init(_ networks: [Network], nodes: Int = 2, isFaithful: Bool = false) {
             var serial = 0
             leader = Orchestrator {
                 serial += 1
                 return "t\(serial)"
             }
+            leader.isFaithful = isFaithful
             for network in networks { leader.put(network) }
             for number in 1...nodes { leader.put(Fixture.node("n\(number)")) }
         }
@@ -139,6 +140,41 @@ import Testing
         }
         #expect(harness.services["late"]?.allocationError == nil && harness.services["late"]?.endpoint?.virtualIPs?.count == 1)
         #expect(harness.tasks.values.first { $0.serviceID == "late" && $0.desiredState == .running }?.status.state == .assigned)
+    }
+
+    /// The subnet has six addresses: for the gateway, two services, the node, and two tasks.
+    @Test(arguments: [true, false], [1, 3] as [UInt64])
+    func `pending tasks hold their addresses`(isFaithful: Bool, pending: UInt64) throws {
+        var harness = Harness([Fixture.network("tiny", "10.0.1.0/29")], nodes: 1, isFaithful: isFaithful)
+        var stuck = service(pending, "tiny")
+        stuck.spec.taskTemplate.placement = Placement(constraints: ["node.labels.zone==none"])
+        harness.leader.put(stuck)
+        harness.decide()
+        #expect(harness.addresses(in: "tiny").count == (isFaithful ? Int(pending) : 0) && harness.peers.isEmpty)
+
+        var late = Fixture.service("late", Fixture.replicated(1))
+        late.spec.taskTemplate.networks = Fixture.attachments("tiny")
+        harness.leader.put(late)
+        harness.decide()
+        let task = try #require(harness.tasks.values.first { $0.serviceID == "late" })
+        let isFull = pending == 3
+        #expect(task.status.state == (isFaithful && isFull ? .new : .assigned) && task.status.error.isEmpty)
+        #expect(harness.leader.kindnesses == (!isFaithful && isFull ? [.addressOfPendingTask] : []))
+
+        stuck.isRemoved = true
+        harness.leader.put(stuck)
+        harness.decide()
+        #expect(harness.tasks.values.map(\.status.state) == [.assigned])
+    }
+
+    @Test func `a faithful swarm rejects a task if the tasks have left no address for its node`() throws {
+        var harness = Harness([Fixture.network("tiny", "10.0.1.0/29")], nodes: 1, isFaithful: true)
+        harness.leader.put(service(4, "tiny"))
+        harness.decide()
+        let states = harness.tasks.values.map(\.status.state).sorted()
+        #expect(states == [.new, .assigned, .assigned, .assigned, .rejected], "the node takes the rejected task's address")
+        let rejected = try #require(harness.tasks.values.first { $0.status.state == .rejected })
+        #expect(rejected.status.error.hasPrefix("node is missing network attachments") && rejected.desiredState == .shutdown)
     }
 
     @Test func `a node leaves a network with its last task`() throws {

@@ -141,7 +141,9 @@ private struct ServiceTasks {
             status.reason = "it has \(running.count) running tasks, not \(status.wanted)"
         } else {
             let state = current.map(\.status.state).first { isJob || $0 != "running" } ?? (isUpdating ? "updating" : "starting")
-            status.reason = "still \(state): a longer timeout gives it more time"
+            // Docker shows no error for a task that waits for an address.
+            let advice = state == "new" ? "one of its networks may need a larger subnet" : "a longer timeout gives it more time"
+            status.reason = "still \(state): \(advice)"
         }
         return status
     }

@@ -28,6 +28,12 @@ struct AddressAllocator {
 
     func contains(network: String) -> Bool { networks[network] != nil || localNetworks[network] != nil }
 
+    /// Returns true if a network has this many free addresses, or leaves them to the engines.
+    func hasRoom(for count: Int, in network: String) -> Bool { count <= networks[network]?.pool.available ?? .max }
+
+    /// Returns the networks that a task has to join.
+    func networkIDs(of task: TaskRecord) -> [String] { task.spec.networkIDs + ingress(for: task.endpoint) }
+
     private var networks: [String: Entry] = [:]
     /// Networks in which each node's engine chooses the addresses.
     private var localNetworks: [String: NetworkSpec] = [:]
@@ -215,15 +221,15 @@ struct AddressAllocator {
     /// - Parameters:
     ///   - requested: Addresses to use, by network; any address in the others.
     ///   - sharing: Accepts requested addresses that standalone containers have.
+    ///   - withNode: False leaves the node's addresses to a later call.
     /// - Throws: If a network is full or a requested address is not available. Then nothing stays allocated.
     mutating func attach(
-        _ task: TaskRecord, requested: [String: IPv4Address] = [:], sharing: Bool = false
+        _ task: TaskRecord, requested: [String: IPv4Address] = [:], sharing: Bool = false, withNode: Bool = true
     ) throws(Failure) -> (TaskRecord, [NetworkPeer]) {
         var (task, peers) = (task, [NetworkPeer]())
         var allocated: [(network: String, address: IPv4Address)] = []
         do throws(Failure) {
-            for id in task.spec.networkIDs + ingress(for: task.endpoint)
-            where !task.networks.contains(where: { $0.networkID == id }) {
+            for id in networkIDs(of: task) where !task.networks.contains(where: { $0.networkID == id }) {
                 let aliases = task.spec.networks?.first { $0.target == id }?.aliases ?? []
                 if let spec = localNetworks[id] {
                     task.networks.append(TaskRecord.Attachment(networkID: id, addresses: [], aliases: aliases, localSpec: spec))
@@ -234,7 +240,7 @@ struct AddressAllocator {
                 allocated.append((id, address))
                 task.networks.append(TaskRecord.Attachment(networkID: id, addresses: [text], aliases: aliases))
             }
-            for attachment in task.networks {
+            for attachment in task.networks where withNode {
                 if let node = task.nodeID, let peer = try addPeer(node, in: attachment.networkID) { peers.append(peer) }
             }
         } catch {

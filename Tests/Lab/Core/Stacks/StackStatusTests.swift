@@ -92,6 +92,11 @@ struct StackStatusTests {
                 == (count == 2))
     }
 
+    @Test func `a task that stays new points to the subnet`() {
+        let status = StackStatus(services: [service(2)], tasks: [task("running"), task("new")])
+        #expect(status.services[0].reason?.contains("larger subnet") == true)
+    }
+
     @Test func `a stack is complete when all tasks run`() {
         let starting = StackStatus(services: [service(2)], tasks: [task("running"), task("preparing")])
         #expect(!starting.isComplete)

@@ -103,6 +103,49 @@ struct NodesFaithfulHostTests {
         try await waitForKnownTasks([2, 2], in: cluster)
     }
 
+    @Test(arguments: Orchestrator.underTest)
+    func `a worker with a new address is cut off until its engine restarts, or for good if it has named the former one`(
+        _ orchestrator: Orchestrator
+    ) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1, isFaithful: true)
+        let (manager, worker) = (cluster[1], cluster[2])
+        func expectIsolation(at address: String) async throws {
+            try await eventually("the worker is ready at \(address)", within: .seconds(180)) {
+                try await manager.sh("docker node inspect -f '{{.Status.Addr}} {{.Status.State}}' node-2") == "\(address) ready"
+            }
+            try await cluster.running(2, of: "web")
+            try await Task.sleep(for: .seconds(15))
+            let format = "{{.NetworkSettings.Networks.open.IPAddress}}"
+            let remote = try await worker.sh("docker inspect -f '\(format)' $(docker ps -qlf name=web)")
+            let request = "docker exec $(docker ps -qf name=web) sh -c 'wget -qO- -T 3 \(remote)/hostname || echo lost'"
+            #expect(try await manager.sh(request) == "lost")
+        }
+        try await createGlobalService(in: cluster)
+        try await waitForKnownTasks([2, 2], in: cluster)
+        try await worker.move(to: 42)
+        try await expectIsolation(at: "10.77.0.42")
+        try await worker.sh("systemctl restart docker")
+        try await waitForKnownTasks([2, 2], in: cluster)
+
+        try await worker.sh("docker swarm leave")
+        try await manager.sh("docker node rm --force node-2")
+        try await worker.sh("docker swarm join --advertise-addr eth0 --token \(cluster.token("worker")) \(manager.address):2377")
+        try await waitForKnownTasks([2, 2], in: cluster)
+        try await worker.sh("systemctl stop docker docker.socket")
+        try await worker.move(to: 43)
+        try await worker.sh("systemctl reset-failed; systemctl start docker")
+        try await expectIsolation(at: "10.77.0.43")
+    }
+
+    @Test(arguments: Orchestrator.swarmdOnly)
+    func `a forgiving swarm follows a worker's new address, and notes it`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
+        try await createGlobalService(in: cluster)
+        try await cluster[2].move(to: 42)
+        try await eventually("the new address is noted") { try await cluster[2].hasBeenKind("followed a new address") }
+        try await waitForKnownTasks([2, 2], in: cluster)
+    }
+
     @Test(arguments: Orchestrator.swarmdOnly)
     func `a forgiving swarm works without port 7946, and notes it`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)

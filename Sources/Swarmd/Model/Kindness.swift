@@ -26,6 +26,7 @@ public enum Kindness: Sendable, CustomStringConvertible {
     case flushedFirewall
     case adaptedMTU
     case managerWithNewAddress
+    case workerWithNewAddress
     case closedGossipPort
     case addressOfPendingTask
 
@@ -75,6 +76,8 @@ public enum Kindness: Sendable, CustomStringConvertible {
             "a worker could not reach port 7946 of any manager. With Docker, its tasks and those of other nodes do not find each other"
         case .managerWithNewAddress:
             "a manager kept its vote after its address had changed. Docker loses that vote, and the quorum if it was needed"
+        case .workerWithNewAddress:
+            "a worker followed a new address. Docker cuts its tasks off until the engine restarts, or for good with --advertise-addr"
         case .addressOfPendingTask:
             "a task got an address because pending tasks held none. With Docker, they hold theirs, and the subnet is full"
         case .adaptedMTU:

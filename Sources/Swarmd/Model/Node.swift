@@ -15,7 +15,8 @@ public struct Node: Codable, Sendable, Equatable {
     public var state: NodeState
     /// True if the node is silent, but not down yet. Its tasks stay, and get no new connections.
     public var isSilent: Bool?
-    /// True if a firewall would keep the node out of Docker's gossip. Its containers and those of other nodes do not find each other.
+    /// True if a firewall or a lost address would keep the node out of Docker's gossip. Its containers and those of other nodes do
+    /// not find each other.
     public var isIsolated: Bool?
     /// The reason for `state`, if there is one.
     public var message: String

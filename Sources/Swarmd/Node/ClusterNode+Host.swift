@@ -17,19 +17,21 @@ extension ClusterNode {
 
     /// Saves the host's new address in a membership.
     ///
-    /// - Returns: the new membership; nil if the address is unchanged, or if this manager has to keep its former one.
+    /// - Returns: the new membership; nil if the address is unchanged, or if this node has to keep its former one.
     func saveAddressChange(of membership: Membership) throws -> Membership? {
         let moved = membership.moved(to: .current())
-        let concernsQuorum = moved != nil && membership.hasStore && membership.managers.count > 1
-        let isLost = concernsQuorum && membership.isFaithful == true
+        let failsWithDocker = moved.map { membership.keepsFormerAddress(after: $0, atEngineStart: addressesAtStart) } ?? false
+        let isLost = failsWithDocker && membership.isFaithful == true
         if isLost, !hasLostAddress {
             logger.error(
-                "this manager has lost its vote with its address: give the address back, or demote the node and promote it again",
+                membership.hasStore
+                    ? "this manager has lost its vote with its address: give the address back, or demote the node and let it join again"
+                    : "this node's containers are cut off with its address: give the address back, or leave the swarm and join it again",
                 metadata: ["address": "\(membership.advertiseAddress)"])
         }
         hasLostAddress = isLost
         guard let moved, !isLost else { return nil }
-        if concernsQuorum { logger.notice("\(Kindness.managerWithNewAddress)") }
+        if failsWithDocker { logger.notice("\(membership.hasStore ? Kindness.managerWithNewAddress : .workerWithNewAddress)") }
         try files.save(moved)
         logger.notice(
             "this node has a new address",
@@ -39,6 +41,7 @@ extension ClusterNode {
 
     private func useNewAddress() async {
         guard case .active(let node) = state else { return }
+        let hadLostAddress = hasLostAddress
         do {
             if let moved = try saveAddressChange(of: node.record.membership) {
                 state.updateNode { $0.record.membership = moved }
@@ -47,6 +50,8 @@ extension ClusterNode {
                 report()
             } else if hasLostAddress, node.runningManager != nil {
                 await stopManager(namingSuccessor: false)
+                report()
+            } else if hasLostAddress != hadLostAddress {
                 report()
             }
         } catch {

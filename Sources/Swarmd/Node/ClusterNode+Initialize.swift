@@ -31,7 +31,7 @@ extension ClusterNode {
                 listenAddress: listen.description, advertiseAddress: advertise.description, dataPathAddress: dataPath,
                 managers: [identity.nodeID: advertise.description], hasStore: true,
                 interface: addresses.interface(of: advertise.host), isFaithful: plan.cluster.isFaithful,
-                electionSeconds: plan.cluster.electionSeconds),
+                electionSeconds: plan.cluster.electionSeconds, hasFixedAddress: true),
             unlockKey: try plan.cluster.unlockKey.map { try UnlockKey(parsing: $0) })
         let keys = ManagerKeys(
             dataKeys: DataKeys(DataKey()),

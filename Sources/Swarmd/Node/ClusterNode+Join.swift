@@ -40,7 +40,8 @@ extension ClusterNode {
         let availability = try Availability(requested: request.availability)
         let membership = Membership(
             listenAddress: listen.description, advertiseAddress: advertise?.description ?? "", dataPathAddress: dataPath,
-            managers: [:], hasStore: false, interface: advertise.flatMap { addresses.interface(of: $0.host) })
+            managers: [:], hasStore: false, interface: advertise.flatMap { addresses.interface(of: $0.host) },
+            hasFixedAddress: advertise != nil || !dataPath.isEmpty)
 
         try files.eraseAll()
         let task = Task(executorPreference: Task.executor) {

@@ -75,8 +75,11 @@ public actor ClusterNode {
     private let checkEngine: @Sendable () async -> Bool
 
     var state = MembershipState.inactive
-    /// True while this manager of a faithful swarm lacks the address at which the others know it. Its store does not run meanwhile.
+    /// True while this node of a faithful swarm lacks the address at which the others know it. Its containers are cut off meanwhile,
+    /// and its store does not run.
     var hasLostAddress = false
+    /// The host's addresses when the node last resumed from its files, as it does at each start of the engine in a faithful swarm.
+    private(set) var addressesAtStart = HostAddresses([])
     private var description = SwarmNode.Description()
     private var hasEngineFailed = false
     /// The reason why the engine cannot be in the swarm, as last reported.
@@ -133,6 +136,7 @@ public actor ClusterNode {
 
     func resumeFromFiles() async {
         var saved: Membership?
+        addressesAtStart = .current()
         do {
             saved = try files.membership()
             guard var membership = saved else { return try await reset() }
@@ -268,7 +272,7 @@ public actor ClusterNode {
         var report = NodeReport(
             description, of: node.record, isServing: node.runningManager != nil, tunnelKey: node.tunnelKey)
         report.failure = hasEngineFailed ? Self.engineFailure : incompatibility ?? ""
-        report.isIsolated = node.isGossipBlocked && state.isFaithful
+        report.isIsolated = hasLostAddress || node.isGossipBlocked && state.isFaithful
         return report
     }
 

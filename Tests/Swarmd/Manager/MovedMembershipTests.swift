@@ -32,6 +32,16 @@ import Testing
         #expect(moved?.dataPathAddress == "192.168.1.1")
     }
 
+    @Test(arguments: [(false, "10.0.0.9", false), (false, "10.0.0.1", true), (true, "10.0.0.9", true)])
+    func `a worker of Docker takes only the address at its engine's start, and only if it has named none`(
+        isFixed: Bool, atStart: String, keeps: Bool
+    ) throws {
+        var worker = before
+        (worker.hasStore, worker.hasFixedAddress) = (false, isFixed)
+        let moved = try #require(worker.moved(to: host(("eth1", "10.0.0.9"))))
+        #expect(worker.keepsFormerAddress(after: moved, atEngineStart: host(("eth1", atStart))) == keeps)
+    }
+
     @Test func `the address stays unless a better one is known`() {
         // The old address still exists, next to another one or on another interface.
         #expect(before.moved(to: host(("eth1", "10.0.0.9"), ("eth1", "10.0.0.1"))) == nil)

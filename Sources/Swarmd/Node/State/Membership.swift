@@ -20,6 +20,8 @@ struct Membership: Codable, Sendable, Equatable {
     /// Copies of the swarm's settings, which the node needs before it reaches a leader.
     var isFaithful: Bool?
     var electionSeconds: UInt32?
+    /// True if Docker would have saved the node's address: after `swarm init`, and after a join that names one.
+    var hasFixedAddress: Bool?
 }
 
 extension Membership {
@@ -87,6 +89,13 @@ extension Membership {
         if dataPathAddress == old.host { moved.dataPathAddress = new }
         moved.managers = managers.mapValues { $0 == old.description ? advertise.description : $0 }
         return moved
+    }
+
+    /// Returns true if a node of Docker's Swarm mode would go on using its former address after a move.
+    ///
+    /// The other managers never learn a manager's new address. A worker looks for its address when its engine starts, unless it is fixed.
+    func keepsFormerAddress(after moved: Membership, atEngineStart addresses: HostAddresses) -> Bool {
+        hasStore ? managers.count > 1 : hasFixedAddress == true || self.moved(to: addresses) != moved
     }
 
     /// Returns true if the host has a new address that lasts for a moment: an interface may have several in turn while it is set up.

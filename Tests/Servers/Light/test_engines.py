@@ -37,6 +37,16 @@ def test_an_upgrade_keeps_the_swarm_and_a_broken_engine_is_taken_back(server: in
     assert on("n1", "ls /usr/local/lib/docker-engine").split() == ["current", "debian"]
 
 
+def test_containers_of_docker_29_may_open_fewer_files() -> None:
+    """Debian's engine with another version number takes the place of Docker 29."""
+    pack("docker.tgz", r"sed -i 's/28\.5\.2/29.5.2/g' dockerd")
+    limit = "docker run --quiet --rm busybox sh -c 'ulimit -Sn'"
+    sh("machine create --engine-version docker.tgz n1")
+    assert on("n1", limit) == "1024"
+    sh("machine upgrade --engine-version 28 n1")
+    assert int(on("n1", limit)) > 1024
+
+
 def test_versions_come_from_dockers_archives_and_their_digests_are_recorded(server: int) -> None:
     """Debian's engine takes the place of each archive, in a cache of its own."""
     pack("docker.tgz")
@@ -84,6 +94,7 @@ def test_packages_are_an_engine_with_the_containerd_store() -> None:
     assert "Hostname" in on("n1", "docker network connect shared box; docker exec box wget -qO- web")
     on("n1", "docker exec box nslookup -type=a n1; docker network disconnect shared box; docker exec box nslookup -type=a n1")
     assert on("n1", "docker network inspect --format '{{.EnableIPv4}}' shared") == "true"
+    assert "IPv4 cannot be disabled" in on("n1", "! docker network create --driver overlay --ipv4=false six 2>&1")
 
     assert "would not find the images and containers" in sh("machine upgrade --engine-version 20.10 n1", fails=True)
     assert "box" in on("n1", "docker ps")

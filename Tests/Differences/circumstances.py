@@ -162,8 +162,7 @@ def of_containers(objects: Objects) -> Iterator[str]:
         departures = [(start, network) for identifier, start, network in objects.departures if identifier == container["Id"]]
         if any(start == container["State"]["StartedAt"] for start, _ in departures):
             yield f"{name} has left a network since its start"
-        mode = container["HostConfig"]["NetworkMode"]
-        first = next((found["Name"] for found in objects.networks if found["Id"] == mode), mode)
+        first = container["HostConfig"]["NetworkMode"]
         if any(network == first for _, network in departures):
             yield f"{name} has left its first network"
         for lost in (network for identifier, network in objects.losses if identifier == container["Id"]):

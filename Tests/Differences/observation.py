@@ -77,6 +77,10 @@ class Observation:
             for listed in swarm.get(role, "/containers/json?all=1")
             if listed["State"] == "running" or "com.docker.swarm.task.id" not in listed["Labels"]
         ]
+        swarm.network_names |= {network["Id"]: network["Name"] for network in self._networks}
+        for _, container in self._containers:
+            if "com.docker.swarm.task.id" not in container["Config"]["Labels"]:
+                self._name_networks(container)
         self.availability: dict[str, str] = {node["Description"].get("Hostname"): node["Spec"]["Availability"] for node in others["node"]}
         for node in others["node"]:
             # Either of two managers can win an election.
@@ -185,6 +189,14 @@ class Observation:
             self.facts[path].add('"<vxlan id>"')
         elif value:
             self.facts[path].add(self.normalized(json.dumps(value)))
+
+    def _name_networks(self, container: Any) -> None:
+        """Replaces the IDs of a standalone container's networks by their names, and adds a fact for each."""
+        names, host, settings = self._swarm.network_names, container["HostConfig"], container["NetworkSettings"]
+        for identifier in {host["NetworkMode"], *settings["Networks"]} & names.keys():
+            self._add(f"container {owner(container)} names {names[identifier]} by its ID", True)
+        host["NetworkMode"] = names.get(host["NetworkMode"], host["NetworkMode"])
+        settings["Networks"] = {names.get(network, network): endpoint for network, endpoint in settings["Networks"].items()}
 
     def _add_services(self) -> None:
         for service in self._services:

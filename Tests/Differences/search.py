@@ -7,6 +7,7 @@ Exit status 1 if it finds one that is not in intended.toml, unless a second run 
 import argparse
 import itertools
 import random
+import re
 import sys
 import time
 from collections.abc import Callable, Iterable, Iterator
@@ -22,6 +23,8 @@ from swarm import Swarm, VirtualSwarm
 
 #: A difference, and the number of steps that have led to it.
 Finding = tuple[int, Difference]
+#: The ID of a swarm's or an engine's object.
+IDENTIFIER = re.compile(r"[0-9a-z]{25}|[0-9a-f]{12}")
 
 
 def simpler(steps: list[Step], difference: Difference) -> Iterator[list[Step]]:
@@ -55,7 +58,8 @@ def shrunk(comparison: Comparison, steps: list[Step], difference: Difference, kn
 def is_dockers_race(finding: Finding, other_run: list[Outcome], accepts: Callable[[Difference], bool]) -> bool:
     """Returns True if swarmd shows the same in another run, and Docker then agrees with it. Docker's gossip is late on a busy host."""
     count, difference = finding
-    if count > len(other_run):
+    # No other run has a path with the same ID, so its absence there proves nothing.
+    if count > len(other_run) or IDENTIFIER.search(difference.path):
         return False
     outcome = other_run[count - 1]
     ours, dockers = (shown(facts, difference.path) for facts in outcome.facts)

@@ -62,6 +62,8 @@ class Swarm:
         self.machines = {role: f"node-{first + index}" for index, role in enumerate(ROLES)}
         self.addresses = {role: f"10.77.0.{10 + first + index}" for index, role in enumerate(ROLES)}
         self.uses_engine = uses_engine
+        #: The name of each network that was observed, by its ID. Containers still name those that were removed.
+        self.network_names: dict[str, str] = {}
         self._create(uses_engine)
         for role in ROLES:
             self.require(role, f"echo 127.0.1.1 {role} >>/etc/hosts && hostname {role} && docker pull -q busybox")

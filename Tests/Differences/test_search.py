@@ -9,7 +9,7 @@ from circumstances import Objects, of_objects, of_step, with_one_mistake
 from comparison import Comparison, Outcome, compare, job_facts, loses_other_slots
 from findings import MISSING, Intended
 from observation import Observation
-from search import Finding, confirmed
+from search import Finding, confirmed, is_dockers_race
 from steps import WITH_LOCAL_NETWORK, Step, creation
 
 STEP = Step("manager", "docker service create --name s1")
@@ -54,6 +54,13 @@ class Replay(Comparison):
 def test_only_dockers_races_pass(first: Run, second: Run, fails: bool) -> None:
     replay, steps = Replay(first, second), [STEP] * len(first)
     assert bool(confirmed(replay, steps, list(replay.run(steps, set())), set())) == fails
+
+
+@pytest.mark.parametrize(("network", "is_race"), [("n2", True), ("1pou56luejr0jst4lpdaojs8j", False), ("0123456789ab", False)])
+def test_a_surplus_under_a_random_id_is_no_race(network: str, is_race: bool) -> None:
+    (surplus,) = compare({}, {f"container ct3 Networks.{network}.Listed": {"true"}})
+    other_run = [Outcome(STEP, ({}, {}), [], (cast(Observation, None),))]
+    assert is_dockers_race((1, surplus), other_run, lambda _: False) == is_race
 
 
 NETWORK = {"Id": "1", "Name": "n1", "Scope": "swarm", "Driver": "overlay", "Attachable": True, "Internal": False}

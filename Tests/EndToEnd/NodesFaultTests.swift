@@ -33,19 +33,23 @@ struct NodesFaultTests {
         try await cluster[1].sh("docker service create -q --name web --constraint node.role==worker whoami")
         func tasks() async throws -> String { try await cluster[1].sh("docker service ps -q -f desired-state=running web") }
         let former = try await tasks()
-        // As on an emulated machine, the start takes longer than the leader waits for a lost node.
-        try await worker.sh(
-            """
-            set -e; mkdir -p /run/systemd/system/swarmd.service.d
-            printf '[Service]\\nExecStartPre=/bin/sleep 5\\n' >/run/systemd/system/swarmd.service.d/slow.conf
-            systemctl daemon-reload
-            cd /usr/lib/swarmd; cp swarmd new; install -m 755 new swarmd; rm new
-            systemctl restart swarmd
-            """)
+        try await worker.upgradeSlowly()
         try await eventually("the worker is ready") { try await cluster.nodes().last == "node-2 Ready Active" }
         #expect(try await tasks() == former)
         try await worker.sh("systemctl restart swarmd")
         try await eventually("the task is replaced") { try await tasks() != former }
+    }
+
+    @Test func `a leader keeps its tasks during a slow upgrade`() async throws {
+        let cluster = try await Cluster(.swarmd, managers: 3)
+        let (leader, follower) = (cluster[1], cluster[2])
+        try await leader.sh("docker service create -q --name web --constraint node.hostname==node-1 whoami")
+        func tasks() async throws -> String { try await follower.sh("docker service ps -q -f desired-state=running web") }
+        let former = try await tasks()
+        try #require(try await cluster.leader(at: follower) == "node-1")
+        try await leader.upgradeSlowly()
+        try await eventually("the former leader is ready") { try await cluster.nodes().first == "node-1 Ready Active Reachable" }
+        #expect(try await tasks() == former)
     }
 
     @Test(arguments: Orchestrator.underTest)
@@ -329,5 +333,19 @@ extension Array where Element: Sendable {
         var values: [Value] = []
         for element in self { values.append(try await transform(element)) }
         return values
+    }
+}
+
+extension Host {
+    /// Replaces and restarts swarmd. As on a busy host, this and later starts take longer than a leader waits for a lost node.
+    fileprivate func upgradeSlowly() async throws {
+        try await sh(
+            """
+            set -e; mkdir -p /run/systemd/system/swarmd.service.d
+            printf '[Service]\\nExecStartPre=/bin/sleep 6\\n' >/run/systemd/system/swarmd.service.d/slow.conf
+            systemctl daemon-reload
+            cd /usr/lib/swarmd; cp swarmd new; install -m 755 new swarmd; rm new
+            systemctl restart swarmd
+            """)
     }
 }

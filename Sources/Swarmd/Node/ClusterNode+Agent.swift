@@ -41,11 +41,22 @@ extension ClusterNode: AgentHost {
     public func announceStop(isUpgrade: Bool) async {
         guard state.hasSession, isUpgrade || state.isFaithful else { return }
         do {
+            if isUpgrade { try await handOverLeadership() }
             try await makeAgent().announceStop(isUpgrade: isUpgrade)
             if !isUpgrade { try await Task.sleep(for: Timeouts.ofThisHost.drain) }
         } catch {
             logger.notice("stopping without the leader's knowledge", metadata: ["error": "\(error)"])
         }
+    }
+
+    /// Lets another manager lead, if this one does, and waits for a session with it. What a leader was told ends with its term.
+    private func handOverLeadership() async throws {
+        guard let runtime = state.node?.runningManager, let successor = try await runtime.successor() else { return }
+        let timeouts = Timeouts.ofThisHost
+        state.updateNode { $0.isConnected = false }
+        try await runtime.members.moveLeader(to: successor, within: timeouts.connection)
+        let end = ContinuousClock.now + timeouts.leaderDiscovery
+        while !state.hasSession, .now < end { try await Task.sleep(for: timeouts.poll) }
     }
 
     var managerClient: ManagerClient { ManagerClient(host: self, group: group) }

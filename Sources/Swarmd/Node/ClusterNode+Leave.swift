@@ -62,15 +62,10 @@ extension ClusterNode {
     /// Removes this manager from the store, so that it does not count towards the quorum of the others.
     private func withdraw(_ runtime: ManagerRuntime, id: String) async throws {
         guard let state = runtime.manager.view.current, let node = state.nodes[id]?.value, let part = node.manager else { return }
-        let others = state.managers.filter { $0.id != id }
-        guard !others.isEmpty,
+        guard state.managers.contains(where: { $0.id != id }),
             Quorum(state.managers).survivesRemoval(of: node, voters: try await runtime.members.voters())
         else { return }
-        if try await runtime.members.status().isLeader,
-            let successor = others.compactMap(\.manager).first(where: { $0.reachability == .reachable })
-        {
-            try await runtime.members.transferLeadership(to: successor.member)
-        }
+        if let successor = try await runtime.successor() { try await runtime.members.transferLeadership(to: successor) }
         try await ClusterStore(runtime.store).markAsLeft(id, now: now())
         logger.notice("\(Kindness.leaveWithoutDemotion)")
         try await runtime.members.remove(part.member)

@@ -202,6 +202,13 @@ struct ManagerRuntime: Sendable {
     /// Waits until the manager has its copy of the swarm's state.
     func waitUntilInformed() async { for await _ in manager.view.states() { return } }
 
+    /// Returns the store's member that can take over from this one; nil unless this manager leads and reaches another.
+    func successor() async throws -> UInt64? {
+        guard try await members.status().isLeader else { return nil }
+        let others = manager.view.current?.managers.filter { $0.id != nodeID }.compactMap(\.manager)
+        return others?.first { $0.reachability == .reachable }?.member
+    }
+
     /// Stops the manager and its store, whatever state they are in.
     ///
     /// - Parameter namingSuccessor: false keeps a leader from handing over, which etcd does unless it is killed.

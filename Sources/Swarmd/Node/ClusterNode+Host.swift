@@ -43,17 +43,12 @@ extension ClusterNode {
         guard case .active(let node) = state else { return }
         let hadLostAddress = hasLostAddress
         do {
-            if let moved = try saveAddressChange(of: node.record.membership) {
-                state.updateNode { $0.record.membership = moved }
-                // The store and the management server read their addresses only when they start.
-                await stopManager()
-                report()
-            } else if hasLostAddress, node.runningManager != nil {
-                await stopManager(namingSuccessor: false)
-                report()
-            } else if hasLostAddress != hadLostAddress {
-                report()
-            }
+            let moved = try saveAddressChange(of: node.record.membership)
+            if let moved { state.updateNode { $0.record.membership = moved } }
+            // The store and the management server read their addresses only when they start.
+            let stops = moved != nil || hasLostAddress && node.runningManager != nil
+            if stops { await stopManager(namingSuccessor: !hasLostAddress) }
+            if stops || hasLostAddress != hadLostAddress { report() }
         } catch {
             logger.error("cannot save the node's new address", metadata: ["error": "\(error)"])
         }

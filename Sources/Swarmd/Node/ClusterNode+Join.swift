@@ -41,7 +41,7 @@ extension ClusterNode {
         let membership = Membership(
             listenAddress: listen.description, advertiseAddress: advertise?.description ?? "", dataPathAddress: dataPath,
             managers: [:], hasStore: false, interface: advertise.flatMap { addresses.interface(of: $0.host) },
-            hasFixedAddress: advertise != nil || !dataPath.isEmpty)
+            hasFixedAddress: advertise != nil)
 
         try files.eraseAll()
         let task = Task(executorPreference: Task.executor) {

@@ -42,6 +42,14 @@ import Testing
         #expect(worker.keepsFormerAddress(after: moved, atEngineStart: host(("eth1", atStart))) == keeps)
     }
 
+    @Test(arguments: [("", false), ("192.168.1.1", false), ("10.0.0.1", true)])
+    func `a data path fixes the address only if it is that address`(dataPath: String, isFixed: Bool) throws {
+        var worker = before
+        (worker.dataPathAddress, worker.hasFixedAddress) = (dataPath, false)
+        worker.use(try #require(IPAddress("10.0.0.1")), of: host(("eth0", "192.168.1.1"), ("eth1", "10.0.0.1")))
+        #expect(worker.hasFixedAddress == isFixed)
+    }
+
     @Test func `the address stays unless a better one is known`() {
         // The old address still exists, next to another one or on another interface.
         #expect(before.moved(to: host(("eth1", "10.0.0.9"), ("eth1", "10.0.0.1"))) == nil)

@@ -32,6 +32,7 @@ extension Membership {
         let port = HostPort(listenAddress)?.port ?? HostAddresses.defaultPort
         advertiseAddress = HostPort(host: "\(address)", port: port).description
         interface = host.interface(of: "\(address)")
+        if dataPathAddress == "\(address)" { hasFixedAddress = true }
         if dataPathAddress.isEmpty { dataPathAddress = "\(address)" }
     }
 

@@ -221,17 +221,21 @@ include scripts/test/former-targets.mk
 
 # --- Benchmarks. docs/reference/figures.md has their results. ---
 
+# The number of runs, for the benchmarks that repeat their whole measurement. RUNS=1 shows soonest whether one still works.
+RUNS =
+RUNS_OPTION = $(if $(RUNS),--runs $(RUNS))
+
 # Measures machines and checkpoints.
 bench-machine: sudo setup-tests images
-	$(AS_ROOT) scripts/bench/machine
+	$(AS_ROOT) scripts/bench/machine $(RUNS)
 
 # Measures machines with other engines, provisioning, disks, networks and folders.
 bench-servers: sudo setup-tests images
-	$(AS_ROOT) scripts/bench/servers
+	$(AS_ROOT) scripts/bench/servers $(RUNS)
 
 # Compares a lab with Docker's Swarm mode, by step and program.
 bench-lab: sudo setup-tests images
-	$(AS_ROOT) scripts/bench/lab
+	$(AS_ROOT) scripts/bench/lab $(RUNS_OPTION)
 
 # Measures lab try, lab load, and a fresh swarm for each test.
 bench-testing: sudo setup-tests images
@@ -243,20 +247,20 @@ bench-class: sudo setup-tests images
 
 # Compares cluster operations with Docker's Swarm mode.
 bench-swarm: sudo setup-tests images
-	$(AS_ROOT) scripts/nodes-bed scripts/bench/swarm
+	$(AS_ROOT) scripts/nodes-bed scripts/bench/swarm $(RUNS_OPTION)
 
 # Compares services with Docker's Swarm mode.
 bench-services: sudo setup-tests images
-	$(AS_ROOT) scripts/nodes-bed scripts/bench/services
+	$(AS_ROOT) scripts/nodes-bed scripts/bench/services $(RUNS_OPTION)
 
 # Compares published ports and virtual addresses with Docker's Swarm mode.
 bench-mesh: sudo setup-tests images
-	$(AS_ROOT) scripts/in-testbed scripts/bench/mesh --machines --runs 3
-	$(AS_ROOT) scripts/nodes-bed scripts/bench/mesh --runs 3 swarmd
+	$(AS_ROOT) scripts/in-testbed scripts/bench/mesh --machines --runs $(or $(RUNS),3)
+	$(AS_ROOT) scripts/nodes-bed scripts/bench/mesh --runs $(or $(RUNS),3) swarmd
 
 # Compares classic Swarm with a single engine.
 bench-classic: sudo setup-tests images
-	SWARM=bin/swarm $(AS_ROOT) scripts/nodes-bed scripts/bench/classic
+	SWARM=bin/swarm $(AS_ROOT) scripts/nodes-bed scripts/bench/classic $(RUNS_OPTION)
 
 # Measures the scheduler.
 bench-scheduler:

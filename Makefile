@@ -276,9 +276,11 @@ bench-scale: sudo setup-tests images
 bench-store: sudo setup-tests images
 	$(AS_ROOT) scripts/nodes-bed scripts/bench/store
 
-# Measures what remains after 10,000 tasks.
+TASKS = 10000
+
+# Measures what remains after many tasks.
 bench-leaks: sudo setup-tests images
-	$(AS_ROOT) scripts/nodes-bed scripts/bench/leaks
+	$(AS_ROOT) scripts/nodes-bed scripts/bench/leaks $(TASKS)
 
 # --- Sources. ---
 

@@ -1,5 +1,6 @@
 """Tests scripts/build/compile with a mock of SwiftPM."""
 
+import json
 import os
 import shutil
 from pathlib import Path
@@ -55,6 +56,15 @@ def test_an_unknown_plan_compiles_our_sources_after_a_change_and_keeps_the_depen
     assert build("two") == ""
     Path("two/Sources/b.swift").write_text("c\n")
     assert build("two").splitlines()[1:] == ["Compiling a.swift", "Compiling b.swift"]
+
+
+@pytest.mark.parametrize(("options", "total"), [("", 3), ("--choose='--product my-app'", 2)])
+def test_the_first_build_counts_the_modules_that_it_needs(options: str, total: int) -> None:
+    dependencies = {"my_app": ["Library"], "other": ["Library"], "Library": []}
+    commands = {name: {"moduleName": name, "sources": [], "inputs": [], "fileList": ""} for name in dependencies}
+    Path("plan").write_text(json.dumps({"swiftCommands": commands, "targetDependencyMap": dependencies}))
+    sh("cd cache/*/package/.build && rm -r debug && mkdir -p x-linux-gnu/debug && cp ../../../../plan x-linux-gnu/debug/description.json")
+    assert build("two", options).startswith(f"[1 of {total}] Compiling")
 
 
 def test_a_removed_file_is_not_compiled() -> None:

@@ -40,8 +40,8 @@ extension ClusterNode: AgentHost {
     /// balancing, as Docker's nodes do when they leave the gossip.
     public func announceStop(isUpgrade: Bool) async {
         guard state.hasSession, isUpgrade || state.isFaithful else { return }
+        if isUpgrade { try? await handOverLeadership() }
         do {
-            if isUpgrade { try await handOverLeadership() }
             try await makeAgent().announceStop(isUpgrade: isUpgrade)
             if !isUpgrade { try await Task.sleep(for: Timeouts.ofThisHost.drain) }
         } catch {

@@ -224,6 +224,7 @@ include scripts/test/former-targets.mk
 # The number of runs, for the benchmarks that repeat their whole measurement. RUNS=1 shows soonest whether one still works.
 RUNS =
 RUNS_OPTION = $(if $(RUNS),--runs $(RUNS))
+$(if $(RUNS),$(if $(shell echo '$(RUNS)' | grep -x '[1-9][0-9]*'),,$(error RUNS must be a number from 1, not "$(RUNS)")))
 
 # Measures machines and checkpoints.
 bench-machine: sudo setup-tests images
@@ -276,9 +277,9 @@ bench-scale: sudo setup-tests images
 bench-store: sudo setup-tests images
 	$(AS_ROOT) scripts/nodes-bed scripts/bench/store
 
-TASKS = 10000
+TASKS =
 
-# Measures what remains after many tasks.
+# Measures what remains after many tasks, 10,000 or TASKS.
 bench-leaks: sudo setup-tests images
 	$(AS_ROOT) scripts/nodes-bed scripts/bench/leaks $(TASKS)
 

@@ -40,7 +40,7 @@ extension ClusterNode: AgentHost {
     /// balancing, as Docker's nodes do when they leave the gossip.
     public func announceStop(isUpgrade: Bool) async {
         guard state.hasSession, isUpgrade || state.isFaithful else { return }
-        if isUpgrade { try? await handOverLeadership() }
+        if isUpgrade { await handOverLeadership() }
         do {
             try await makeAgent().announceStop(isUpgrade: isUpgrade)
             if !isUpgrade { try await Task.sleep(for: Timeouts.ofThisHost.drain) }
@@ -50,13 +50,24 @@ extension ClusterNode: AgentHost {
     }
 
     /// Lets another manager lead, if this one does, and waits for a session with it. What a leader was told ends with its term.
-    private func handOverLeadership() async throws {
-        guard let runtime = state.node?.runningManager, let successor = try await runtime.successor() else { return }
+    private func handOverLeadership() async {
         let timeouts = Timeouts.ofThisHost
-        state.updateNode { $0.isConnected = false }
-        try await runtime.members.moveLeader(to: successor, within: timeouts.connection)
-        let end = ContinuousClock.now + timeouts.leaderDiscovery
-        while !state.hasSession, .now < end { try await Task.sleep(for: timeouts.poll) }
+        do {
+            guard let runtime = state.node?.runningManager, let successor = try await runtime.successor() else { return }
+            // The agent may notice only later that its session with this manager has ended.
+            state.updateNode { $0.isConnected = false }
+            try await runtime.members.moveLeader(to: successor, within: timeouts.connection)
+            _ = try await hasSession(within: timeouts.leaderDiscovery)
+        } catch {
+            logger.notice("no other manager has taken over before the upgrade", metadata: ["error": "\(error)"])
+        }
+    }
+
+    /// Waits for a session with the leader, and returns whether there is one.
+    func hasSession(within limit: Duration) async throws -> Bool {
+        let end = ContinuousClock.now + limit
+        while !state.hasSession, .now < end { try await Task.sleep(for: Timeouts.ofThisHost.poll) }
+        return state.hasSession
     }
 
     var managerClient: ManagerClient { ManagerClient(host: self, group: group) }

@@ -71,10 +71,8 @@ extension ClusterNode {
         guard !state.hasSession else { return }
         guard state.isFaithful else { return logger.notice("\(Kindness.containerWithoutLeader)") }
         if case .locked = state { throw APIError(500, "invalid cluster node while attaching to network") }
-        let end = ContinuousClock.now + .seconds(20)
-        while !state.hasSession {
-            guard .now < end else { throw APIError(500, "Could not attach to network \(network): context deadline exceeded") }
-            try await Task.sleep(for: .milliseconds(100))
+        guard try await hasSession(within: .seconds(20)) else {
+            throw APIError(500, "Could not attach to network \(network): context deadline exceeded")
         }
     }
 

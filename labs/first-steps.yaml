@@ -189,6 +189,7 @@ steps:
     on: worker-1
     run: docker kill $(docker ps --quiet)
     check:
+      - {node: worker-1}
       - on: manager-1
         run: docker service ps --no-trunc --format '{{.Node}} {{.Error}}' shop
         expect: {stdout: {pattern: '^worker-1 .*\(137\)'}}

@@ -89,6 +89,8 @@ class CarelessLearner(Learner):
         self.witness = witness
         self.random = random.Random(seed)
         self.mishaps = mishaps
+        #: The exercises whose mishaps no undo has taken back.
+        self.spoiled: set[int] = set()
 
     def follow(self) -> None:
         self.wait()
@@ -105,10 +107,25 @@ class CarelessLearner(Learner):
                 self.solve(timeout=PATIENCE / 2)
             except BrowserTimeout:
                 self.expect_a_way_on()
-                self.undo()
-                self.solve()
+                self.undo_and_solve()
             self.go_on()
         raise AssertionError("the lesson does not end")
+
+    def undo_and_solve(self) -> None:
+        """An undo keeps the mishaps of earlier exercises. If they are in the way, the learner goes back further."""
+        self.undo()
+        try:
+            self.solve()
+        except BrowserTimeout:
+            if not self.spoiled:
+                raise
+            self.expect_a_way_on()
+            self.undo(min(self.spoiled))
+            self.solve()
+
+    def exercise(self) -> int:
+        """Returns the index of the present exercise."""
+        return self.lesson.locator(".dots li:has(~ li .here)").count()
 
     def wait_or_undo(self) -> bool:
         try:
@@ -118,9 +135,12 @@ class CarelessLearner(Learner):
             self.undo()
             return True
 
-    def undo(self) -> None:
-        print("undo")
-        self.confirm(self.button("undo"))
+    def undo(self, earlier: int | None = None) -> None:
+        """Returns to the start of the present exercise, or of an earlier one."""
+        target = self.exercise() if earlier is None else earlier
+        print("undo to exercise", target + 1)
+        self.spoiled = {exercise for exercise in self.spoiled if exercise < target}
+        self.confirm(self.button("undo") if earlier is None else self.lesson.locator(".dots button").nth(earlier))
         expect(self.lesson.locator(".state.busy")).to_be_visible()
         self.wait()
         expect(self.lesson.locator(".notice")).to_have_count(0)
@@ -135,6 +155,7 @@ class CarelessLearner(Learner):
         names = self.running_machines()
         machine = self.random.choice(names) if names else None
         print(f"{self.lesson.locator('h2').inner_text()}: {mishap} on {machine}")
+        self.spoiled.add(self.exercise())
         if mishap == "double click":
             self.solve()
             self.button("next").dblclick(delay=120)

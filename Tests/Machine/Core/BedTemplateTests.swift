@@ -208,7 +208,9 @@ struct BedTemplateTests {
             let log = try await store.create("n1")
             #expect(log.contains("Forking template \(template.digest)") && !log.contains("Building"))
             _ = try await store.ssh("n1", "echo kept > kept")
-            #expect(try await store.inShell("fallocate -l 950M \(StoreFixture.pool)/base-filler").succeeded)
+            // Too little for the new layers of a checkpoint. BedCheckpointTests has memory that does not fit.
+            let filler = "$(($(df -m --output=avail . | tail -n 1) - 128))M"
+            #expect(try await store.inShell("cd \(StoreFixture.pool) && fallocate -l \(filler) base-filler").succeeded)
             let before = try await store.volumes()
             let error = await #expect(throws: MachineError.self) {
                 try await store.machines.checkpoint("full", of: ["n1"]) { _ in }

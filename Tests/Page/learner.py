@@ -23,6 +23,8 @@ MISHAPS = [
     "double click",
     "other order",
 ]
+#: The mishaps that must not get in the way of a later exercise.
+HARMLESS = {"dcoker service ls", "double click", "other order"}
 
 
 class Learner:
@@ -89,7 +91,7 @@ class CarelessLearner(Learner):
         self.witness = witness
         self.random = random.Random(seed)
         self.mishaps = mishaps
-        #: The exercises whose mishaps no undo has taken back.
+        #: The exercises whose harmful mishaps no undo has taken back.
         self.spoiled: set[int] = set()
 
     def follow(self) -> None:
@@ -155,7 +157,8 @@ class CarelessLearner(Learner):
         names = self.running_machines()
         machine = self.random.choice(names) if names else None
         print(f"{self.lesson.locator('h2').inner_text()}: {mishap} on {machine}")
-        self.spoiled.add(self.exercise())
+        if mishap not in HARMLESS:
+            self.spoiled.add(self.exercise())
         if mishap == "double click":
             self.solve()
             self.button("next").dblclick(delay=120)

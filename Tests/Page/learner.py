@@ -11,20 +11,18 @@ from witness import Witness
 
 # Words of the test runner, and variables without a value.
 JARGON = re.compile(r"expected |exit status|\$\{")
+#: The mishaps that must not get in the way of a later exercise.
+HARMLESS = ["dcoker service ls", "double click", "other order"]
 MISHAPS = [
     "docker swarm init",
     "docker swarm leave --force",
-    "dcoker service ls",
     "docker service create --detach --name extra --publish 80:80 --publish 8080:80 swarmlab/shop:1",
     "docker service rm $(docker service ls --quiet)",
     "docker network create --driver overlay extra; echo extra | docker secret create extra -",
     "power",
     "reboot",
-    "double click",
-    "other order",
+    *HARMLESS,
 ]
-#: The mishaps that must not get in the way of a later exercise.
-HARMLESS = {"dcoker service ls", "double click", "other order"}
 
 
 class Learner:

@@ -96,7 +96,7 @@ struct SolutionTrials {
                 reasons.append(Mismatch(expected: "the checks to accept \(name)", actual: reason.actual))
             }
             if let undo = alternative.undo {
-                try await takeBack(with: undo)
+                try await takeBack(with: undo, after: reasons)
             } else {
                 try await restore(after: alternative.step)
             }
@@ -104,12 +104,16 @@ struct SolutionTrials {
         return reasons
     }
 
-    private func takeBack(with undo: Step) async throws {
+    /// Runs the undo of an alternative. Its error begins with `reasons`, because it often fails only if the alternative has.
+    private func takeBack(with undo: Step, after reasons: [Mismatch]) async throws {
+        func failure(_ text: String) -> StepError {
+            StepError(description: (reasons.map(\.description) + [text]).joined(separator: "; then "))
+        }
         let result = try await run(undo)
-        if result.hasFailed { throw StepError(description: "\"undo\" of \(undo.name) has failed: \(result.complaint)") }
+        if result.hasFailed { throw failure("\"undo\" of \(undo.name) has failed: \(result.complaint)") }
         let done = Mismatch(expected: "\"undo\" of \(undo.name) to take effect", actual: "the exercise is done")
         guard try await poll(within: solution.timeout, complaint: { $0 == nil ? done : nil }) != nil else { return }
-        throw StepError(description: "the exercise is still done after \"undo\" of \(undo.name)")
+        throw failure("the exercise is still done after \"undo\" of \(undo.name)")
     }
 
     // MARK: Variants

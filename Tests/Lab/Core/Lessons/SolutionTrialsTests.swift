@@ -40,6 +40,12 @@ import Testing
         #expect(try await complaint("alternatives: [{\(alternative)}]") == expected)
     }
 
+    @Test func `a failed undo does not hide that its alternative has failed`() async throws {
+        let text = try await complaint("alternatives: [{run: list nothing, undo: list one}]")
+        #expect(text.hasPrefix("expected alternative 1 of step 2 to succeed, but "))
+        #expect(text.contains(#""undo" of alternative 1 of step 2 has failed"#))
+    }
+
     @Test func `a variant that gets Done is reported, unless it is listed as right`() async throws {
         #expect(try await complaint("hint: h") == "")
         #expect(try await complaint("hint: h", variants: true) == #"a check to refuse the variant "without --force""#)

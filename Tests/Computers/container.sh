@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian 13 with nothing of Swarmlab but its container image: the README's command with Docker, and a Compose file with Podman.
-FORMAT=container INCLUDE=docker.io,docker-cli,podman,crun,netavark,nftables,socat UNPACKS=yes BROWSER=yes MINUTES=70
+FORMAT=container INCLUDE=docker.io,docker-cli,podman,crun,netavark,nftables,socat UNPACKS=yes BROWSER=yes MINUTES=70 CPUS=2
 PARAMETERS=net.ifnames=0
 
 # An emulated processor needs a quarter of an hour to load the image, so only Docker does that itself.

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian 13 with the traits of Fedora: the RPM packages, and SELinux. Debian's policy is not Fedora's, and forbids much of what its own
 # services do. So it is enforced only for virtlogd, which Fedora's confines in the same way.
-FORMAT=rpm INCLUDE=libvirt-daemon-driver-lxc,rpm,selinux-basics,selinux-policy-default,setools MINUTES=60
+FORMAT=rpm INCLUDE=libvirt-daemon-driver-lxc,rpm,selinux-basics,selinux-policy-default,setools MINUTES=60 CPUS=2
 PARAMETERS='security=selinux selinux=1 enforcing=1'
 
 prepare() {

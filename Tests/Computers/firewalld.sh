@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian 13 with firewalld, and libvirt's rules in nftables, as on Fedora.
-INCLUDE=libvirt-daemon-driver-lxc,firewalld,nftables CPUS=1
+INCLUDE=libvirt-daemon-driver-lxc,firewalld,nftables
 
 try() {
     use_nftables

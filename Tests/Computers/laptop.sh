@@ -2,7 +2,7 @@
 # Debian 12. A lab has to survive a corrected clock, a rewind, sleep and a reboot.
 #
 # Its machine is a light one, because emulated KVM can need minutes for a kernel alone. BedForkTests checks a virtual machine's clock.
-SUITE=bookworm INCLUDE=libvirt-daemon-driver-lxc MINUTES=60 CPUS=1
+SUITE=bookworm INCLUDE=libvirt-daemon-driver-lxc MINUTES=60
 
 try() {
     local task

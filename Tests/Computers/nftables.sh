@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian 13 with libvirt's rules in nftables. They do not count for ufw, which then also blocks names and forwarded packets.
-INCLUDE=libvirt-daemon-driver-lxc,nftables,ufw CPUS=1
+INCLUDE=libvirt-daemon-driver-lxc,nftables,ufw
 
 try() {
     use_nftables

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and the jobs expand theirs
 # The jobs for GitLab and GitHub on a runner of one's own. Debian sid has no sg, as new Ubuntus, and its libvirt asks polkit.
-SUITE=sid INCLUDE=libvirt-daemon-driver-lxc,acl,yq CPUS=1
+SUITE=sid INCLUDE=libvirt-daemon-driver-lxc,acl,yq
 
 try() {
     [[ -z $(command -v sg) ]]

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # A new user's first hour on Debian 13 without KVM: the first tutorial, a lesson, the page, a Compose file and a class.
-INCLUDE=libvirt-daemon-driver-lxc,skopeo,login MINUTES=60 UNPACKS=yes
+INCLUDE=libvirt-daemon-driver-lxc,skopeo,login MINUTES=60 CPUS=2 UNPACKS=yes
 
 try() {
     is_ordinary

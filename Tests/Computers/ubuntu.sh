@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian sid with the traits of Ubuntu 26.04: sudo-rs, no sg, the profiles of AppArmor 5, a socket for libvirt's group, and a small /tmp.
-SUITE=sid INCLUDE=libvirt-daemon-driver-lxc,sudo-rs,apparmor-profiles,busybox,skopeo,yq MINUTES=60
+SUITE=sid INCLUDE=libvirt-daemon-driver-lxc,sudo-rs,apparmor-profiles,busybox,skopeo,yq MINUTES=60 CPUS=2
 
 prepare() {
     ln -s /usr/bin/sudo-rs "$1/usr/local/bin/sudo"

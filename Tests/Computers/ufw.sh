@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian 13 with ufw, as Ubuntu's users switch it on.
-INCLUDE=libvirt-daemon-driver-lxc,ufw CPUS=1
+INCLUDE=libvirt-daemon-driver-lxc,ufw
 
 try() {
     if is_first_boot; then

@@ -113,7 +113,7 @@ public struct LabRunner: Sendable {
                         } else if options.createsCheckpoints {
                             try await runner.createCheckpoint(before: number, values)
                         }
-                        (result, misjudged) = try await prove(step, number: number, &runner, &values)
+                        result = try await prove(step, number: number, &runner, &values, &misjudged)
                     }
                     if result.verdict == .passed, let undone = try await FaultList(lab).undoneFaults(since: since) {
                         (result.verdict, result.exitStatus) = (.error(undone), nil)
@@ -136,8 +136,8 @@ public struct LabRunner: Sendable {
                         skipReason = "the machines stay as step \(number) left them"
                     }
                 }
-                // The solution has passed, so the next exercises can follow.
-                if result.verdict == .passed, !misjudged.isEmpty { result.verdict = .failed(misjudged) }
+                // If the solution has passed, the next exercises can follow.
+                result.verdict = result.verdict.after(misjudged)
             }
             result.script = script
             if result.hasFailed, !report.interrupted {
@@ -166,30 +166,27 @@ public struct LabRunner: Sendable {
 
     /// Runs a step, after the trials of its checks.
     ///
-    /// - Returns: also the right solutions that the checks refuse, and the wrong ones that they accept.
+    /// Sets `misjudged` to ``SolutionTrials/misjudged``, also if it throws.
     private func prove(
-        _ step: Step, number: Int, _ runner: inout StepRunner, _ values: inout [String: String]
-    ) async throws -> (result: StepResult, misjudged: [Mismatch]) {
+        _ step: Step, number: Int, _ runner: inout StepRunner, _ values: inout [String: String], _ misjudged: inout [Mismatch]
+    ) async throws -> StepResult {
         let began = SuspendingClock.now
-        var misjudged: [Mismatch] = []
         if options.triesUndo { try await tryUndo(before: step, number: number, &runner, &values) }
         // Parts of an earlier run may have done a selected step already.
         if options.only == nil, var trials = SolutionTrials(of: step, at: .init(number: number, runner: runner, values: values)) {
-            defer { (runner, values) = (trials.start.runner, trials.start.values) }
+            defer { (runner, values, misjudged) = (trials.start.runner, trials.start.values, trials.misjudged) }
             var flaw = try await trials.earlyTick()
-            if flaw == nil, options.makesMistakes { misjudged += try await trials.refusedAlternatives() }
-            if flaw == nil, triesVariants(of: step) { misjudged += try await trials.unlistedVariants() }
+            if flaw == nil, options.makesMistakes { try await trials.tryAlternatives() }
+            if flaw == nil, triesVariants(of: step) { try await trials.tryVariants() }
             if flaw == nil, options.makesMistakes { flaw = try await trials.misjudgedMistake() }
             if let flaw {
-                let verdict = StepResult.Verdict.failed([flaw] + misjudged)
-                return (
-                    StepResult(number: number, name: step.name, line: step.line, verdict: verdict, duration: .now - began), []
-                )
+                return StepResult(
+                    number: number, name: step.name, line: step.line, verdict: .failed([flaw]), duration: .now - began)
             }
         }
         var result = try await runner.complete(step, number: number, values: &values)
         result.duration = .now - began
-        return (result, misjudged)
+        return result
     }
 
     /// Saves the machines where a lesson does, and returns to the newest checkpoint before an exercise.
@@ -234,4 +231,16 @@ public struct LabRunner: Sendable {
 extension StepResult {
     /// The script of the step, or its line in the lab file.
     func place(in file: URL) -> String { script?.path ?? (line > 0 ? "\(file.path):\(line)" : file.path) }
+}
+
+extension StepResult.Verdict {
+    /// Returns the verdict of a step whose trials were misjudged before. They are often the cause of a later error.
+    fileprivate func after(_ misjudged: [Mismatch]) -> Self {
+        guard !misjudged.isEmpty else { return self }
+        return switch self {
+        case .passed, .skipped: .failed(misjudged)
+        case .failed(let reasons): .failed(reasons + misjudged)
+        case .error(let text): .error((misjudged.map(\.description) + [text]).joined(separator: "; then "))
+        }
+    }
 }

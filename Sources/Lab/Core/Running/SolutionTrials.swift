@@ -11,6 +11,8 @@ struct SolutionTrials {
     }
 
     private(set) var start: ExerciseStart
+    /// The right solutions that the checks have refused, and the wrong ones that they have accepted.
+    private(set) var misjudged: [Mismatch] = []
     private let solution: Step
     private let exercise: Exercise
     /// The message at the start of the exercise.
@@ -81,70 +83,58 @@ struct SolutionTrials {
 
     // MARK: Right solutions
 
-    /// Returns a reason for each alternative that does not get "Done".
+    /// Adds each alternative that does not get "Done" to ``misjudged``.
     ///
     /// - Throws: ``StepError``, or `CancellationError`.
-    mutating func refusedAlternatives() async throws -> [Mismatch] {
-        var reasons: [Mismatch] = []
+    mutating func tryAlternatives() async throws {
         for alternative in exercise.alternatives {
             let name = alternative.step.name
             if alternative.undo == nil { try await save(before: alternative.step) }
             let result = try await run(alternative.step)
             if result.hasFailed {
-                reasons.append(Mismatch(expected: "\(name) to succeed", actual: result.complaint))
+                misjudged.append(Mismatch(expected: "\(name) to succeed", actual: result.complaint))
             } else if let reason = try await poll(within: solution.timeout) {
-                reasons.append(Mismatch(expected: "the checks to accept \(name)", actual: reason.actual))
+                misjudged.append(Mismatch(expected: "the checks to accept \(name)", actual: reason.actual))
             }
-            if let undo = alternative.undo {
-                try await takeBack(with: undo, after: reasons)
-            } else {
-                try await restore(after: alternative.step)
-            }
+            if let undo = alternative.undo { try await takeBack(with: undo) } else { try await restore(after: alternative.step) }
         }
-        return reasons
     }
 
-    /// Runs the undo of an alternative. Its error begins with `reasons`, because it often fails only if the alternative has.
-    private func takeBack(with undo: Step, after reasons: [Mismatch]) async throws {
-        func failure(_ text: String) -> StepError {
-            StepError(description: (reasons.map(\.description) + [text]).joined(separator: "; then "))
-        }
+    private func takeBack(with undo: Step) async throws {
         let result = try await run(undo)
-        if result.hasFailed { throw failure("\"undo\" of \(undo.name) has failed: \(result.complaint)") }
+        if result.hasFailed { throw StepError(description: "\"undo\" of \(undo.name) has failed: \(result.complaint)") }
         let done = Mismatch(expected: "\"undo\" of \(undo.name) to take effect", actual: "the exercise is done")
         guard try await poll(within: solution.timeout, complaint: { $0 == nil ? done : nil }) != nil else { return }
-        throw failure("the exercise is still done after \"undo\" of \(undo.name)")
+        throw StepError(description: "the exercise is still done after \"undo\" of \(undo.name)")
     }
 
     // MARK: Variants
 
-    /// Returns a reason for each variant that gets "Done" without being listed as right.
+    /// Adds each variant that gets "Done" without being listed as right to ``misjudged``.
     ///
     /// - Throws: ``StepError`` if a variant cannot be judged, or `CancellationError`.
-    mutating func unlistedVariants() async throws -> [Mismatch] {
+    mutating func tryVariants() async throws {
         let stopped = ((try? await lab.machines()) ?? []).filter { $0.state == .stopped }.map(\.name)
         let variants = SolutionVariant.all(of: solution, machines: lab.topology.machines.map(\.name))
             .filter { !exercise.acceptedVariants.contains($0.name) && $0.isPossible(whileOff: stopped) }
         guard !variants.isEmpty else {
             lab.events(.note("The solution of \"\(solution.name)\" has no variant to try"))
-            return []
+            return
         }
         guard try await !isDone() else {
             throw StepError(description: "the checks hold already, so they would accept any variant")
         }
         let pace = try await paceOfSolution()
-        var reasons: [Mismatch] = []
         for (index, variant) in variants.enumerated() {
             let refusal = try await refusal(of: variant, pace)
             let verdict = refusal.map { "refused with \($0.quoted(limit: 100))" } ?? "gets Done"
             lab.events(.note("Variant \(index + 1)/\(variants.count), \(variant.name): \(verdict)"))
             guard refusal == nil else { continue }
-            reasons.append(
+            misjudged.append(
                 Mismatch(
                     expected: "a check to refuse the variant \"\(variant.name)\"",
                     actual: "all of them hold; if it is right, list it under \"accepts\""))
         }
-        return reasons
     }
 
     private mutating func paceOfSolution() async throws -> Pace {

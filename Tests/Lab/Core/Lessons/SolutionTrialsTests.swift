@@ -46,6 +46,31 @@ import Testing
         #expect(text.contains(#""undo" of alternative 1 of step 2 has failed"#))
     }
 
+    @Test(arguments: [
+        ("{run: damage}", "; then cannot return to the start of the exercise", 1),
+        ("{run: damage, undo: wipe}", "expected exit status 0", 2),
+    ])
+    func `a later failure does not hide that an alternative has failed`(alternative: String, later: String, count: Int)
+        async throws
+    {
+        let isDamaged = Mutex(false)
+        let fixture = LabFixture(
+            FakeFleet { _, command in
+                if command == "damage" { isDamaged.withLock { $0 = true } }
+                let fails = command == "list" || command != "wipe" && isDamaged.withLock { $0 }
+                return CommandResult(status: fails ? 1 : 0, stdout: "")
+            })
+        defer { fixture.end() }
+        let exercise = "text: x, on: a, run: create, timeout: 2s, check: {on: a, run: list}, alternatives: [\(alternative)]"
+        var lab = try fixture.workspace("name: t\nmachines: {a: none}\nsteps: [{on: a, run: setup}, {\(exercise)}]")
+        lab.topology.isLight = true
+        _ = try await LabUp(lab).run()
+        let reasons = try await LabRunner(lab).run().results[1].reasons
+        #expect(reasons.last?.hasPrefix("expected alternative 1 of step 2 to succeed") == true)
+        #expect(reasons.first?.contains(later) == true)
+        #expect(reasons.count == count)
+    }
+
     @Test func `a variant that gets Done is reported, unless it is listed as right`() async throws {
         #expect(try await complaint("hint: h") == "")
         #expect(try await complaint("hint: h", variants: true) == #"a check to refuse the variant "without --force""#)

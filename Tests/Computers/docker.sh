@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian 13 with a Docker of its own, which drops the forwarded packets that libvirt's rules in nftables accept. Its containers also
 # stand in for those of GitHub's runners.
-INCLUDE=libvirt-daemon-driver-lxc,nftables,docker.io,docker-cli MINUTES=60 CPUS=2
+INCLUDE=libvirt-daemon-driver-lxc,nftables,docker.io,docker-cli MINUTES=60
 
 try() {
     use_nftables

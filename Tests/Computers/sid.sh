@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian's unstable release, whose libraries, libvirt and QEMU are as new as those of Ubuntu and Fedora.
-SUITE=sid INCLUDE=libvirt-daemon-driver-lxc MINUTES=60 CPUS=2 USES_KVM=yes
+SUITE=sid INCLUDE=libvirt-daemon-driver-lxc MINUTES=60 USES_KVM=yes
 
 try() {
     [[ $(/sbin/ldconfig --print-cache) != *libxml2.so.2\ * ]]

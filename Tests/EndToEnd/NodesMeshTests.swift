@@ -42,6 +42,21 @@ struct NodesMeshTests {
     }
 
     @Test(arguments: Orchestrator.underTest)
+    func `a service gets its published port when another program releases it`(_ orchestrator: Orchestrator) async throws {
+        let manager = try await Cluster(orchestrator, managers: 1)[1]
+        // Without a network of its own, the container ends as quietly as a program of the node.
+        try await manager.sh("docker run -d --name other --network host busybox httpd -f -p 0.0.0.0:8080")
+        try await eventually("the other program listens") {
+            try await manager.attempt("curl -sm 5 http://127.0.0.1:8080/").succeeded
+        }
+        try await manager.sh("docker service create -q --name web -p 8080:80 whoami")
+        try await manager.sh("docker rm -f other")
+        try await eventually("the service answers") {
+            try await manager.answers("http://\(manager.address):8080/", 1).count == 1
+        }
+    }
+
+    @Test(arguments: Orchestrator.underTest)
     func `services find each other only in shared networks`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 1, workers: 2)
         let manager = cluster[1]

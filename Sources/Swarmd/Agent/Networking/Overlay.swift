@@ -14,11 +14,14 @@ protocol NetworkLayer: Sendable {
     func run() async
     /// Reacts to a network that the engine has just created.
     func engineNetworksChanged() async
+    /// Looks for changes that the kernel does not report, and returns true if one needs `apply`.
+    func poll() async -> Bool
 }
 
 extension NetworkLayer {
     func run() async {}
     func engineNetworksChanged() async {}
+    func poll() async -> Bool { false }
 }
 
 /// Implements overlay networks on this node, layer by layer, and creates a matching network in the engine for each network that a
@@ -100,6 +103,11 @@ public actor Overlay: DataPlane {
                     self.wake.yield()
                     // Combine a series of changes.
                     try? await Task.sleep(for: Timeouts.ofThisHost.repair)
+                }
+            }
+            group.addTask {
+                while (try? await Task.sleep(for: Timeouts.ofThisHost.repair)) != nil {
+                    for layer in self.layers where await layer.poll() { self.wake.yield() }
                 }
             }
             for await _ in wakes {

@@ -103,6 +103,9 @@ actor BalancingLayer: NetworkLayer {
         await updateEngineRules()
     }
 
+    /// Returns true if another program has released a published port.
+    func poll() async -> Bool { reservations.reserveReleased() }
+
     func removeAll() async {
         (applied, returnRules) = (nil, nil)
         flushRecord.take()?.cancel()

@@ -33,9 +33,7 @@ struct PortReservations: ~Copyable {
         taken = taken.filter { ports.contains($0.key) }
         for port in ports.sorted() where sockets[port] == nil {
             switch Self.open(port, address) {
-            case .success(let socket):
-                sockets[port] = .some(socket)
-                if taken.removeValue(forKey: port) != nil { logger.notice("published port \(port) is available now") }
+            case .success(let socket): keep(socket, for: port)
             case .failure(let failure) where failure.code == EADDRINUSE:
                 let addresses = address == 0 ? port.boundAddresses() : []
                 if taken.updateValue(addresses, forKey: port) != addresses {
@@ -47,6 +45,22 @@ struct PortReservations: ~Copyable {
                 logger.debug("cannot reserve published port \(port): \(String(cString: strerror(failure.code)))")
             }
         }
+    }
+
+    /// Reserves the occupied ports that are free now, and returns true if there was one.
+    ///
+    /// It leaves shared ports alone. They work already, and a DNS server that restarts needs its address again.
+    mutating func reserveReleased() -> Bool {
+        let earlier = occupied
+        for port in earlier {
+            if case .success(let socket) = Self.open(port, address) { keep(socket, for: port) }
+        }
+        return occupied != earlier
+    }
+
+    private mutating func keep(_ socket: Int32, for port: PublishedPort) {
+        sockets[port] = .some(socket)
+        if taken.removeValue(forKey: port) != nil { logger.notice("published port \(port) is available now") }
     }
 
     /// Releases all other ports.

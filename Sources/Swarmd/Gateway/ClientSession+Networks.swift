@@ -177,8 +177,7 @@ extension ClientSession {
         _ call: Route.NetworkCall, _ request: RequestHead, _ target: RequestTarget, body: ByteBuffer, isManager: Bool
     ) async -> Response? {
         do {
-            let facts = await service.identity.facts()
-            try APIVersion.check(target.version, minimum: facts.minimumVersion, maximum: facts.maximumVersion)
+            let facts = try await service.identity.facts(for: target.version)
             return try await NetworkAPI(
                 backend: service.backend, engine: service.engine,
                 adapter: APIVersionAdapter(target.version, engine: facts.maximumVersion), target: target,

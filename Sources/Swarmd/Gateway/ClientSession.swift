@@ -180,8 +180,7 @@ struct ClientSession {
         }
         let response: Response
         do {
-            let facts = await service.identity.facts()
-            try APIVersion.check(target.version, minimum: facts.minimumVersion, maximum: facts.maximumVersion)
+            let facts = try await service.identity.facts(for: target.version)
             switch route {
             case .swarm(let call):
                 let lookup = NetworkLookup(backend: service.backend, engine: service.engine, prefix: "", isManager: true)
@@ -225,10 +224,10 @@ struct ClientSession {
         of collection: SwarmCollection, _ name: String, _ request: RequestHead, _ target: RequestTarget
     ) async throws -> Bool {
         let stream: LogStream
-        let facts = await service.identity.facts()
+        let facts: EngineIdentity.Facts
         let isNew = request.minorVersion == 1
         do {
-            try APIVersion.check(target.version, minimum: facts.minimumVersion, maximum: facts.maximumVersion)
+            facts = try await service.identity.facts(for: target.version)
             guard request.body.isFinished else { throw APIError(400, "requests for logs take no body") }
             let logs = try LogRequest(target)
             let (source, hasTerminal) = try await service.backend.control().source(of: collection, name)

@@ -52,7 +52,11 @@ def test_provisioning_runs_once_and_leaves_each_machine_its_identity() -> None:
 
 @pytest.mark.parametrize(
     ("script", "message"),
-    [("echo the reason; false; echo more", "exit status 1: the reason"), ("docker swarm init", "all machines would be the same node")],
+    [
+        ("echo the reason; false; echo more", "exit status 1: the reason"),
+        ("docker swarm init", "all machines would be the same node"),
+        ("systemctl mask --now docker.socket docker.service", "Engine does not answer"),
+    ],
 )
 def test_a_failing_script_leaves_nothing(script: str, message: str) -> None:
     before = layers()

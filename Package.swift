@@ -153,7 +153,7 @@ let package = Package(
             dependencies: [
                 "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore", "MachineHost", "MachineModel", "DockerAPI",
                 "Processes", .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + nio + tls + yaml,
+            ] + crypto + nio + tls + yaml,
             path: "Sources/Lab/Survival", resources: scripts, swiftSettings: settings),
         // Labs on machines: their life cycle, steps, faults, checkpoints and lessons.
         .target(

@@ -41,5 +41,5 @@ class_asks_first() {
     [[ $OUTPUT == *'can become root of localhost'*'Use light machines?'*'can begin at https://127.0.0.1:8443'* ]]
     prints 'https://127.0.0.1:8443' 'cat one-node-keys.html'
     prints page.js 'curl -sS --insecure https://127.0.0.1:8443/'
-    run 'lab class down'
+    run 'lab class down one-node'
 }

@@ -1,5 +1,6 @@
 """The build under test is the one that runs. A machine's engine plays the Docker of this computer."""
 
+import os
 import re
 import subprocess
 import sys
@@ -19,6 +20,7 @@ def project(shared: Swarm, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> I
     shared["manager-1"].succeed("docker node update --availability drain worker-2")
     for name, value in re.findall(r'export (\w+)="(.*)"', shared.lab("env", "--on", "worker-2")):
         monkeypatch.setenv(name, value)
+    monkeypatch.setenv("LAB_IMAGE_ENGINE", os.environ["DOCKER_HOST"])
     yield
     shared["manager-1"].succeed("docker service ls -q | xargs -r docker service rm")
 
@@ -70,7 +72,7 @@ def test_images_end_with_their_lab(shared: Swarm) -> None:
     assert "docker stack deploy would refuse the original" in first
     sh("lab try --print compose.yaml | docker stack config --compose-file -")
     shared["worker-1"].fail("docker pull app")
-    second = sh("DOCKER_HOST=tcp://127.0.0.1:9 lab try --workers 0 compose.yaml", status=1)
+    second = sh("LAB_IMAGE_ENGINE=tcp://127.0.0.1:9 lab try --workers 0 compose.yaml", status=1)
     for line in ("Docker does not answer", "the machines pull the published image: app", "cannot pull the image app"):
         assert line in second
 

@@ -56,7 +56,9 @@ public struct ClassLab: Sendable {
         let finished = min(known?.position.step ?? finishedSteps, lab.topology.steps.count)
         let isIntact = try await hasAllMachines()
         guard finished > 0, lab.topology.isLesson, known == nil || !isIntact else {
-            _ = try await LabUp(lab).run()
+            var options = LabUp.Options()
+            options.acceptsFormerMachines = true
+            _ = try await LabUp(lab, options: options).run()
             // A later start does not repeat steps of another host.
             try lab.store.save(known ?? LessonProgress(), of: lab.name)
             return

@@ -19,12 +19,12 @@ struct StudentFleet: Fleet {
     }
 
     func runOnHost(
-        _ command: String, directory: URL, environment: [String: String], input: Data?, timeout: Duration,
+        _ command: String, directory: URL, environment: LabEnvironment, input: Data?, timeout: Duration,
         output: @escaping OutputHandler
     ) async throws -> CommandResult {
         try await OutputLimit(bytes: limit).run(output) {
             try await fleet.runOnHost(
-                command, directory: directory, environment: environment.merging(["MACHINE_NO_SHARE": "1"]) { $1 }, input: input,
+                command, directory: directory, environment: environment.adding(["MACHINE_NO_SHARE": "1"]), input: input,
                 timeout: timeout, output: $0)
         }
     }
@@ -67,7 +67,7 @@ struct StudentFleet: Fleet {
     func removeCheckpoint(_ checkpoint: String, of machines: [String]) async throws {
         try await fleet.removeCheckpoint(checkpoint, of: machines)
     }
-    func hostEnvironment(with variables: [String: String]) -> [String: String] { fleet.hostEnvironment(with: variables) }
+    var hostVariables: [String: String] { fleet.hostVariables }
     func standInNotice(for order: ImageOrder) async -> String? { await fleet.standInNotice(for: order) }
     func standInNotice(about machines: [String]) -> String? { fleet.standInNotice(about: machines) }
     func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws {

@@ -2,7 +2,7 @@ import Foundation
 
 /// Chooses one of the ways in which Compose files can say the same, and makes paths absolute, so that files can be merged.
 struct ComposeLongSyntax {
-    /// The key that marks a mount whose source comes with the Compose file.
+    /// The key that marks a mount whose source comes with the Compose file. It has the path before links are resolved.
     static let localSource = "x-local"
 
     /// The folder to which paths are relative.
@@ -92,7 +92,7 @@ struct ComposeLongSyntax {
         var mount = mount
         // A copy of a link would lead nowhere.
         mount[key] = .text(path.resolvingSymlinksInPath().path)
-        mount[Self.localSource] = .literal("true")
+        mount[Self.localSource] = .text(path.path)
         return mount
     }
 }

@@ -14,6 +14,10 @@ struct ComposeProject {
     private(set) var places: ServicePlaces = [:]
     /// The extension `x-swarmlab`.
     private(set) var ownSettings: ComposeValue?
+    /// The files that were read or looked for, and the paths of mounts as they are written.
+    private(set) var sources: Set<URL> = []
+    /// The variables of the shell and of `.env`.
+    let variables: [String: String]
     private var profiles: [String]
     private var disabled: Set<String> = []
     private var filesRead = 0
@@ -38,6 +42,8 @@ struct ComposeProject {
         name = (names.compactMap(\.self).first { !$0.isEmpty } ?? folder.lastPathComponent).lowercased()
             .replacing(#/[^a-z0-9_-]+/#, with: "").replacing(#/^[_-]+/#, with: "")
         variables.values["COMPOSE_PROJECT_NAME"] = name
+        self.variables = variables.values
+        sources = [folder.appending(path: ".env")]
         profiles = variables.values["COMPOSE_PROFILES", default: ""].split(separator: ",").map { String($0).trimmed }
         root = try load(files, in: folder, variables, depth: 0)
         guard root["services"] != nil else { throw LabError("\(files[0].path) is no Compose file: it has no \"services\"") }
@@ -80,6 +86,9 @@ struct ComposeProject {
         }
         if case .mapping(var services) = all["services"] {
             for (name, service) in services {
+                let entries = ["env_file", "label_file", "volumes"].flatMap { service[$0]?.items ?? [] }
+                let paths = entries.compactMap { ($0["path"] ?? $0[ComposeLongSyntax.localSource])?.string }
+                sources.formUnion(paths.map { URL(filePath: $0) })
                 services[name] = isEnabled(service, name) ? try Self.withEnvironment(service, name, variables.values) : nil
             }
             all["services"] = .mapping(services)
@@ -103,6 +112,7 @@ struct ComposeProject {
 
     private mutating func read(_ url: URL, in folder: URL, _ variables: ComposeVariables) throws -> [Part] {
         filesRead += 1
+        sources.insert(url)
         guard filesRead <= Self.maxFiles else {
             throw LabError("\"include\" and \"extends\" lead to more than \(Self.maxFiles) files")
         }
@@ -131,8 +141,9 @@ struct ComposeProject {
         let files = (entry["path"] ?? entry).items.compactMap(\.string).map(folder.resolving)
         guard let first = files.first else { throw LabError("an entry of \"include\" has no \"path\"") }
         let own = entry["project_directory"]?.string.map(folder.resolving) ?? first.deletingLastPathComponent()
-        let variables = try Self.variables(
-            outer.values, in: own, from: entry["env_file"]?.items.compactMap(\.string).map(folder.resolving))
+        let environmentFiles = entry["env_file"]?.items.compactMap(\.string).map(folder.resolving)
+        sources.formUnion(environmentFiles ?? [own.appending(path: ".env")])
+        let variables = try Self.variables(outer.values, in: own, from: environmentFiles)
         return try load(files, in: own, variables, depth: depth)
     }
 

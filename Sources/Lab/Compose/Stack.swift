@@ -18,6 +18,9 @@ public struct Stack: Sendable {
     package let ownSettings: ComposeValue?
     private(set) var root: ComposeValue
     private let places: ServicePlaces
+    private let projectSources: Set<URL>
+    /// The variables of the shell and of `.env`.
+    package let variables: [String: String]
     /// The paths on this computer of those ``attachments`` that are files.
     private var attachmentPaths: [String: String] = [:]
 
@@ -70,6 +73,8 @@ public struct Stack: Sendable {
         let used = Set(texts.flatMap { $0.matches(of: #/\$\{?([A-Za-z_][A-Za-z0-9_]*)/#).map { String($0.1) } })
         original = Original(texts: texts, variables: environment.filter { used.contains($0.key) })
         conversionRemarks = project.remarks.sorted()
+        projectSources = project.sources
+        variables = project.variables
         (version, places, ownSettings) = (project.root["version"]?.string, project.places, project.ownSettings)
         // Without a version, the newest schema counts.
         root = .mapping(project.root.dictionary.filter { !["name", "version", "models"].contains($0.key) && $0.value != .null })
@@ -100,6 +105,11 @@ public struct Stack: Sendable {
     /// - Parameter references: by the names of images.
     package mutating func replaceImages(with references: [String: String]) {
         root.update("services.*.image") { $0.string.flatMap { references[$0] }.map(ComposeValue.text) ?? $0 }
+    }
+
+    /// The files and folders of this computer that the stack is made of. An optional one may not exist.
+    package var sources: [URL] {
+        projectSources.union(mounts + attachmentPaths.values.map { URL(filePath: $0) }).sorted { $0.path < $1.path }
     }
 
     /// The images of all services.

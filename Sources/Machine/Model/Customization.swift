@@ -57,6 +57,9 @@ public struct Customization: Sendable, Equatable {
         }
     }
 
+    /// The scripts that are only a path, before ``readScripts(in:)``.
+    package var scriptPaths: [String] { scripts.compactMap(Self.path) }
+
     private static func path(of script: String) -> String? { script.wholeMatch(of: #/\s*(\.\.?/\S+)\s*/#).map { String($0.1) } }
 
     /// Returns true if ``files`` put something at a path that a script would run. Scripts begin in `/root`.

@@ -120,7 +120,7 @@ import Testing
         defer { fixture.end() }
         _ = await fixture.lab("up", try fixture.file(Self.lab))
         #expect(await fixture.lab("run", "--", "r").output.contains("1 steps, 1 passed"))
-        #expect(await fixture.lab("run", "--", "no-such-program").status == 127)
+        #expect(await fixture.lab("run", "r", "--", "no-such-program").status == 127)
     }
 
     @Test func `the run after a killed one does not inherit its settings`() async throws {

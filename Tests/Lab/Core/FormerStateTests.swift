@@ -19,4 +19,19 @@ import Testing
         #expect(try state.topology().machines.map(\.name) == state.machines)
         #expect(state.checkpoints.map(\.name) == (release == "d5fae4e" ? ["before"] : []))
     }
+
+    @Test func `a saved shell of 06bdfc3c keeps its variables, but not the engine of its user`() async throws {
+        let fixture = LabFixture()
+        defer { fixture.end() }
+        try FileManager.default.createDirectory(at: fixture.store.folder, withIntermediateDirectories: true)
+        let recorded = Checkout.file("Tests/Lab/Core/Recorded/06bdfc3c.lab.json")
+        try FileManager.default.copyItem(at: recorded, to: fixture.store.file("former"))
+        let state = try #require(try fixture.store.load("former"))
+        let saved = try #require(state.checkpoint("step-3")?.progress?.session)
+        #expect(saved.contains("tcp://203.0.113.1:2376"))
+        let lab = try fixture.workspace(state.source)
+        let result = try await HostSession(of: lab, content: saved)
+            .run("echo $colour $DOCKER_HOST", with: fixture.fleet, input: nil, timeout: .seconds(20)) { _, _ in }
+        #expect(result.text == "blue unix:///nonexistent/eval-lab-env-first.sock\n")
+    }
 }

@@ -115,7 +115,7 @@ struct FaultTests {
         let program = FaultProgram.text(
             Self.plan("a", faults[0], faults[1], faults[2], faults[3]),
             call: #"for now in 59 60; do echo "$(value rate $now),$(value clock $now),$(value paused $now)"; done"#)
-        let result = try await FakeFleet.bash(program, FileManager.default.temporaryDirectory, [:], nil)
+        let result = try await FakeFleet.bash(program, FileManager.default.temporaryDirectory, .init(), nil)
         let output = String(decoding: result.standardOutput, as: UTF8.self)
         #expect(output == "1048576,-3600,docker\n,-3600,docker\n", "\(result.errorText)")
         #expect(program.contains("netem limit 100000 delay 10000us"))
@@ -154,7 +154,7 @@ struct FaultTests {
             }
         }
         let program = FaultProgram.text(nil, call: "compgen -A function")
-        let functions = try await FakeFleet.bash(program, FileManager.default.temporaryDirectory, [:], nil).text.nonEmptyLines
+        let functions = try await FakeFleet.bash(program, FileManager.default.temporaryDirectory, .init(), nil).text.nonEmptyLines
         #expect(Set(checks + parts).subtracting(functions) == [])
     }
 }

@@ -252,10 +252,10 @@ package final class FakeFleet: Fleet, Sendable {
         return result
     }
 
-    package func hostEnvironment(with variables: [String: String]) -> [String: String] { variables }
+    package var hostVariables: [String: String] { [:] }
 
     package func runOnHost(
-        _ command: String, directory: URL, environment: [String: String], input: Data?, timeout: Duration,
+        _ command: String, directory: URL, environment: LabEnvironment, input: Data?, timeout: Duration,
         output: @escaping OutputHandler
     ) async throws -> CommandResult {
         let script = try environment["LAB_COMMAND"].map { try String(contentsOfFile: $0, encoding: .utf8) }
@@ -317,10 +317,10 @@ package final class FakeFleet: Fleet, Sendable {
     }
 
     package static func bash(
-        _ command: String, _ directory: URL, _ environment: [String: String], _ input: Data?
+        _ command: String, _ directory: URL, _ environment: LabEnvironment, _ input: Data?
     ) async throws -> CommandResult {
         var bash = Processes.Command("bash", ["-c", command])
-        (bash.directory, bash.environment, bash.input) = (directory, environment.mapValues { $0 }, input)
+        (bash.directory, bash.environment, bash.input) = (directory, environment.changes, input)
         // Tests of interruptions need a command that finishes.
         return try await Task.detached { [bash] in try await bash.run() }.value
     }

@@ -85,15 +85,13 @@ struct CommandBroker: Sendable {
     private func perform(_ request: Request, output: @escaping OutputHandler) async -> Int32 {
         do {
             let command = try StudentCommand(request.program, request.arguments, in: lab.topology, language: await language())
-            var environment = lab.hostEnvironment
-            (environment["SHELL"], environment["LAB_HOST"]) = ("/bin/bash", "localhost")
-            environment["DOCKER_HOST"] =
-                request.dockerHost.flatMap { $0.wholeMatch(of: #/tcp:\/\/[0-9.]+:[0-9]+/#).map { "\($0.0)" } } ?? ""
+            var variables = ["SHELL": "/bin/bash"]
+            variables["DOCKER_HOST"] = request.dockerHost?.wholeMatch(of: #/tcp:\/\/[0-9.]+:[0-9]+/#).map { String($0.0) }
             let program = command.program == .lab ? ShippedFiles.program.path : "docker-machine"
             let showsProgress = ["create", "upgrade"].contains(command.arguments[0])
             let result = try await lab.fleet.runOnHost(
                 ShellWord.quote(all: ["exec", program] + command.arguments), directory: URL(filePath: "/"),
-                environment: environment,
+                environment: lab.environment.adding(variables),
                 input: Data(), timeout: .seconds(1200), output: { if showsProgress { output($0, $1) } })
             guard !showsProgress else { return result.status }
             output(.standardOutput, Data(translated(result.text).utf8))

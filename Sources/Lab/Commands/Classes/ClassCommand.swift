@@ -144,7 +144,7 @@ struct MoveStudents: AsyncParsableCommand {
 struct ClassDown: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "down", abstract: "End a class, and remove all of its labs.",
-        discussion: "The results of an exam are first written to NAME-results.csv in the current directory.")
+        discussion: "The results are first written to NAME-results.csv in the current directory.")
 
     @OptionGroup var options: StoreOptions
 
@@ -156,12 +156,16 @@ struct ClassDown: AsyncParsableCommand {
 
     func run() async throws {
         var director = options.director(try options.plans.find(name))
-        if director.plan.exam != nil, !director.plan.isEnding { try await saveResults(of: &director) }
+        let folder = URL(filePath: director.plan.lab).deletingLastPathComponent().resolvingSymlinksInPath()
+        guard name != nil || folder.path == URL.currentDirectory().resolvingSymlinksInPath().path else {
+            throw LabError("name the class that should end, because its file is not here: lab class down \(director.plan.name)")
+        }
+        if !director.plan.isEnding { try await saveResults(of: &director) }
         try await director.end(forgetsSilentHosts: force)
         Terminal.print("Class \"\(director.plan.name)\" has ended")
     }
 
-    /// Keeps the file of an earlier exam with the same name.
+    /// Keeps the file of an earlier class with the same name.
     private func saveResults(of director: inout ClassDirector) async throws {
         let reports = try await director.update()
         let table = ClassTable(director.plan, reports: reports, language: director.plan.language)

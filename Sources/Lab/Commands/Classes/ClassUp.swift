@@ -119,10 +119,10 @@ struct ClassUp: AsyncParsableCommand {
     }
 
     private func readLabs() throws -> (exam: Exam?, labs: [LabLocator.Found]) {
-        guard exam else { return (nil, [try options.lab.find(lab)]) }
+        guard exam else { return (nil, [try options.lab.find(lab, for: .learning)]) }
         var labs: [LabLocator.Found] = []
         let exam = try Exam([lab] + sections, allowsHelp: allowHelp) { name in
-            let found = try options.lab.find(name)
+            let found = try options.lab.find(name, for: .learning)
             try ClassStart.check(found.topology)
             labs.append(found)
             return (found.topology, found.file)

@@ -31,7 +31,7 @@ struct LessonWindows: Sendable {
     ///   - lesson: the command that shows the lesson.
     ///   - shells: the commands that open a shell, by machine and in the order of the windows.
     ///   - environment: for a shell on this computer.
-    func run(lesson: [String], shells: [(machine: String, command: [String])], environment: [String: String]) async throws {
+    func run(lesson: [String], shells: [(machine: String, command: [String])], environment: LabEnvironment) async throws {
         do { _ = try await tmux("-V") } catch {
             throw LabError("a lesson needs the program tmux, which is not installed: sudo apt install tmux")
         }
@@ -48,12 +48,15 @@ struct LessonWindows: Sendable {
     }
 
     private func open(
-        _ lesson: [String], _ shells: [(machine: String, command: [String])], _ environment: [String: String]
+        _ lesson: [String], _ shells: [(machine: String, command: [String])], _ environment: LabEnvironment
     ) async throws {
-        let variables = environment.sorted { $0.key < $1.key }.flatMap { ["-e", "\($0.key)=\($0.value)"] }
+        // The first command starts the server, whose environment all windows inherit.
         try await check(
-            ["new-session", "-d", "-x", "\(Terminal.width)", "-y", "\(Terminal.height)", "-s", Self.session, "-n", Self.host]
-                + variables + ["cat"])
+            [
+                "new-session", "-d", "-x", "\(Terminal.width)", "-y", "\(Terminal.height)", "-s", Self.session, "-n", Self.host,
+                "cat",
+            ],
+            environment: environment.changes)
         for shell in shells {
             try await check(["new-window", "-d", "-n", shell.machine] + shell.command)
         }
@@ -144,14 +147,16 @@ struct LessonWindows: Sendable {
 
     private func tmux(_ arguments: String...) async throws -> CommandResult { try await tmux(arguments) }
 
-    private func tmux(_ arguments: [String]) async throws -> CommandResult {
+    private func tmux(_ arguments: [String], environment: [String: String?] = [:]) async throws -> CommandResult {
         // Without the learner's own settings.
-        try await Command("tmux", ["-L", socket, "-f", "/dev/null"] + arguments).run()
+        var command = Command("tmux", ["-L", socket, "-f", "/dev/null"] + arguments)
+        command.environment = environment
+        return try await command.run()
     }
 
     @discardableResult
-    private func check(_ arguments: [String]) async throws -> CommandResult {
-        let result = try await tmux(arguments)
+    private func check(_ arguments: [String], environment: [String: String?] = [:]) async throws -> CommandResult {
+        let result = try await tmux(arguments, environment: environment)
         guard result.succeeded else {
             throw LabError(
                 "cannot open the lesson's terminal: tmux \(arguments[0]): \(result.errorText.trimmingCharacters(in: .newlines))")

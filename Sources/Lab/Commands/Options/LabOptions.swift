@@ -77,9 +77,20 @@ struct LabOptions: ParsableArguments {
         machineStore.removeIfUnused()
     }
 
-    func find(_ lab: String?) throws -> LabLocator.Found {
-        let here = URL(filePath: FileManager.default.currentDirectoryPath, directoryHint: .isDirectory)
-        return try LabLocator(directory: here, store: store).find(lab ?? defaultLab)
+    private var locator: LabLocator {
+        LabLocator(directory: URL(filePath: FileManager.default.currentDirectoryPath, directoryHint: .isDirectory), store: store)
+    }
+
+    /// Finds a lab file, whatever else is up under its name.
+    func find(_ lab: String?, for purpose: LabLocator.Purpose = .changing) throws -> LabLocator.Found {
+        try locator.find(lab ?? defaultLab, for: purpose)
+    }
+
+    /// Finds the lab on whose machines a command acts.
+    func target(_ lab: String?, for purpose: LabLocator.Purpose = .changing) throws -> LabLocator.Found {
+        let found = try find(lab, for: purpose)
+        try locator.checkIdentity(of: found, for: purpose)
+        return found
     }
 
     /// The lab that `LAB` names, if it is up. CI jobs use the same variable for other things.
@@ -100,11 +111,12 @@ struct LabOptions: ParsableArguments {
     }
 
     func workspace(
-        _ lab: String?, orchestrator: Orchestrator? = nil, isLight: Bool = false, isFaithful: Bool? = nil,
+        _ lab: String?, for purpose: LabLocator.Purpose = .changing, orchestrator: Orchestrator? = nil, isLight: Bool = false,
+        isFaithful: Bool? = nil,
         engine: EngineSource? = nil, system: SystemSource? = nil, seed: Int? = nil,
         events: @escaping LabEvents = { _ in }
     ) async throws -> Workspace {
-        let found = try find(lab)
+        let found = try target(lab, for: purpose)
         for warning in found.warnings {
             Terminal.write(warning.text(file: found.file.shownPath) + "\n", to: .errors)
         }

@@ -32,11 +32,12 @@ extension LabOptions {
         _ lab: String?, up: UpOptions?, system: SystemSource? = nil, progress: ProgressPrinter? = nil,
         _ body: (Workspace, ProgressPrinter) async throws -> Result
     ) async throws -> Result {
-        let found = try find(lab)
+        let purpose: LabLocator.Purpose = up == nil ? .changing : .creating
+        let found = try find(lab, for: purpose)
         let progress = progress ?? ProgressPrinter(file: found.file.shownPath)
         defer { progress.finish() }
         let workspace = try await workspace(
-            lab, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false, isFaithful: up?.isFaithful,
+            lab, for: purpose, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false, isFaithful: up?.isFaithful,
             engine: up?.engines.only(),
             system: system, seed: up?.seed
         ) { progress($0) }

@@ -112,8 +112,9 @@ struct PageOptions: ParsableArguments {
     }
 
     private func hostShell(_ lab: Workspace) -> PageShell {
-        var command = Processes.Command("bash", ["-i"])
-        command.environment = lab.shellEnvironment.mapValues { $0 }
+        var command = Processes.Command(
+            "bash", ["-c", #"exec bash --rcfile <(printf %s "$1") -i"#, "bash", lab.environment.startUpFile])
+        command.environment = lab.environment.changes
         command.environment["TERM"] = "xterm-256color"
         command.directory = lab.file.deletingLastPathComponent()
         return PageShell(PageShell.host, command)

@@ -38,6 +38,6 @@ struct Down: ReportingVerb {
     /// The lab's name. A lab that is up can be named even if its file is no longer readable.
     private func name() throws -> String {
         if let lab, try options.store.load(lab) != nil { return lab }
-        return try options.find(lab).topology.name
+        return try options.target(lab).topology.name
     }
 }

@@ -14,13 +14,18 @@ struct Env: LabVerb {
     @Option(help: ArgumentHelp("Use this machine instead of the first manager.", valueName: "machine"))
     var on: String?
 
+    /// Prints the whole ``LabEnvironment`` of tests as JSON, with null for a variable to remove. The pytest plugin applies it.
+    @Flag(help: .private)
+    var forTests = false
+
     @Argument(help: "Lab file, or name of a lab that is up.")
     var lab: String?
 
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .environment) }
 
     func run() async throws {
-        let workspace = try await options.workspace(lab)
+        let workspace = try await options.workspace(lab, for: .looking)
+        guard !forTests else { return try Terminal.print(json: await workspace.testEnvironment().changes) }
         let name = try await machine(workspace)
         try workspace.checkAwake(try await workspace.machines().filter { $0.name == name })
         let values = try await workspace.fleet.environment(of: name)

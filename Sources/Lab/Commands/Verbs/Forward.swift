@@ -23,7 +23,7 @@ struct Forward: LabVerb {
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .ports) }
 
     func run() async throws {
-        let workspace = try await options.workspace(lab)
+        let workspace = try await options.workspace(lab, for: .looking)
         try options.store.loadUp(workspace.name)
         var known: [Int: String] = [:]
         var relays: [Int: Task<Void, any Error>] = [:]

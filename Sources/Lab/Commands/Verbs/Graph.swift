@@ -23,10 +23,10 @@ struct Graph: LabVerb {
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [output], relay: .output) }
 
     func run() async throws {
-        let found = try options.find(lab)
+        let found = try options.find(lab, for: .looking)
         let isUp = try options.store.load(found.topology.name) != nil
         // Without a running lab, no connection to libvirt is needed.
-        let snapshot = isUp ? try await LabSnapshot.capture(options.workspace(lab)) : LabSnapshot(found.topology)
+        let snapshot = isUp ? try await LabSnapshot.capture(options.workspace(lab, for: .looking)) : LabSnapshot(found.topology)
         let text = format == .svg ? SVGGraph(snapshot).document : MermaidGraph(snapshot).document
         guard let output else { return Terminal.write(text, to: .output) }
         try Data(text.utf8).write(to: URL(filePath: output), options: .atomic)

@@ -60,7 +60,7 @@ struct Learn: LabVerb {
             return try await browser.serve(
                 nil, in: options.store, language: chosenLanguage, hasLesson: true, school: school(course))
         }
-        let found = try options.find(lesson)
+        let found = try options.find(lesson, for: .learning)
         guard found.topology.isLesson else {
             throw LabError(
                 "lab \"\(found.topology.name)\" has no exercises: add \"text\" to its steps, or run it with lab run \(lesson). "
@@ -93,7 +93,7 @@ struct Learn: LabVerb {
             [MachineShells.program, "learn", "--inside-tmux", "--language", chosenLanguage] + shells.options + [found.file.path]
         try await LessonWindows(lab: workspace.name, folder: workspace.store.folder, language: chosenLanguage).run(
             lesson: command, shells: shells.all(of: workspace.topology, language: chosenLanguage),
-            environment: workspace.shellEnvironment)
+            environment: workspace.environment)
         if Self.isFinished(workspace.topology, in: workspace.store) {
             try course.finish(workspace.name)
             if let next = course.lesson(after: workspace.name) { Terminal.print("The next lesson: lab learn \(next.name)") }
@@ -116,10 +116,11 @@ struct Learn: LabVerb {
     }
 
     private func bringUp(_ lesson: String, of course: Course, seed: Int?, events: @escaping LabEvents) async throws -> Workspace {
-        let topology = try options.find(lesson).topology
+        let topology = try options.find(lesson, for: .learning).topology
         let names = options.store.lockNames()
         defer { names?.release() }
         let options = options(for: topology, of: course, isContested: names == nil)
+        _ = try options.target(lesson, for: .learning)
         let isLight = try await isLight(topology, options, note: { events(.note($0)) })
         let state = try options.store.load(topology.name)
         var seed = seed ?? (state?.seed == nil ? Int.random(in: 1...9999) : nil)
@@ -131,13 +132,20 @@ struct Learn: LabVerb {
             seed = seed ?? last &+ 1
         }
         let workspace = try await options.workspace(
-            lesson, orchestrator: up.orchestrator, isLight: isLight || state?.isLight == true, isFaithful: up.isFaithful,
+            lesson, for: .learning, orchestrator: up.orchestrator, isLight: isLight || state?.isLight == true,
+            isFaithful: up.isFaithful,
             engine: up.engines.only(), seed: seed,
             events: events)
         let lock = try await workspace.waitForLock()
         defer { lock.release() }
         // A lesson that has begun may have broken its swarm on purpose, and `lab up` would repair it.
-        if try await !workspace.isLessonInProgress() { _ = try await LabUp(workspace, options: up.lab).run() }
+        if try await workspace.isLessonInProgress() {
+            if let changes = try await MachineChanges(workspace).description() { events(.note(changes)) }
+        } else {
+            var settings = up.lab
+            settings.acceptsFormerMachines = true
+            _ = try await LabUp(workspace, options: settings).run()
+        }
         if let seed = workspace.topology.seed { events(.note("The seed is \(seed): --seed \(seed) gives the same swarm again")) }
         return workspace
     }
@@ -152,8 +160,8 @@ struct Learn: LabVerb {
         LabPage.School(course) { lesson, events in
             browser.session(of: try await bringUp(lesson, of: course, seed: nil, events: events))
         } remove: { lesson in
-            let chosen = options(for: try options.find(lesson).topology, of: course)
-            try await remove(lesson, chosen)
+            let chosen = options(for: try options.find(lesson, for: .learning).topology, of: course)
+            try await remove(chosen.target(lesson, for: .learning).topology.name, chosen)
             chosen.removeUnusedInstance()
         }
     }
@@ -172,7 +180,7 @@ struct Learn: LabVerb {
     }
 
     private func show(_ lesson: String) async throws {
-        let workspace = try await options.workspace(lesson)
+        let workspace = try await options.workspace(lesson, for: .learning)
         var windows = LessonWindows(lab: workspace.name, folder: options.store.folder, language: chosenLanguage)
         let shells = MachineShells(store: options.store).all(of: workspace.topology, language: chosenLanguage)
         windows.shells = Dictionary(shells) { $1 }

@@ -23,7 +23,7 @@ struct ListCheckpoints: LabVerb {
 
     func run() async throws {
         guard remove.isEmpty else { return try await removeAll() }
-        let workspace = try await options.workspace(lab)
+        let workspace = try await options.workspace(lab, for: .looking)
         // Cleans up after interrupted commands, unless another command is running.
         if let lock = try? options.lock(workspace.name) {
             defer { lock.release() }

@@ -14,7 +14,7 @@ struct ListDifferences: LabVerb {
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
 
     func run() async throws {
-        let workspace = try await options.workspace(lab)
+        let workspace = try await options.workspace(lab, for: .looking)
         _ = try await Exec.select("all", workspace)
         for line in await Kindnesses(of: workspace).cases { Terminal.print(line) }
     }

@@ -46,7 +46,7 @@ struct Load: ReportingVerb {
             Terminal.print(Terminal.table([["IMAGE", "ID", "LOADED", "FOR"]] + rows))
             return Result(images: rows.map { $0[0] })
         }
-        let owners = try (lab ?? labOfRun).map { [try options.find($0).topology.name] } ?? labsOfInstance
+        let owners = try (lab ?? labOfRun).map { [try options.target($0).topology.name] } ?? labsOfInstance
         if remove { try forget(in: owners) } else { try await load(for: owners) }
         return Result(images: images)
     }

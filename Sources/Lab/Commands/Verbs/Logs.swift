@@ -29,7 +29,7 @@ struct Logs: LabVerb {
     }
 
     func run() async throws {
-        let workspace = try await options.workspace(lab)
+        let workspace = try await options.workspace(lab, for: .looking)
         let machines = try await Exec.select(on, workspace)
         let command =
             "sudo journalctl --unit=docker.service --no-pager --output=short-iso --lines=\(lines)\(follow ? " --follow" : "")"

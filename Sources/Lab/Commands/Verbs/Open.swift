@@ -22,7 +22,7 @@ struct Open: LabVerb {
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: page.files, writes: [], relay: page.relay) }
 
     func run() async throws {
-        let workspace = try await options.workspace(lab)
+        let workspace = try await options.workspace(lab, for: .looking)
         try options.store.loadUp(workspace.name)
         let chosen = language ?? LocalizedText.language(of: ProcessInfo.processInfo.environment)
         try await page.serve(workspace, in: options.store, language: chosen, hasLesson: false)

@@ -19,7 +19,7 @@ struct PrintInventory: LabVerb {
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
 
     func run() async throws {
-        let workspace = try await options.workspace(lab)
+        let workspace = try await options.workspace(lab, for: .looking)
         let inventory = try await AnsibleInventory(of: workspace)
         guard !inventory.isEmpty else {
             throw LabError("no machine of lab \"\(workspace.name)\" is running: \(workspace.command("up"))")

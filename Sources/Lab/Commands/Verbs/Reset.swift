@@ -14,7 +14,7 @@ struct Reset: ReportingVerb {
         discussion: """
             Call this command from a test. It discards everything that has happened on the machines since the steps, and ends all \
             faults. Virtual machines rewind. Light machines, and virtual machines of which one was removed, are created again with the \
-            same addresses and repeat the steps; this also removes the lab's checkpoints. A second reset at the same time is refused.
+            same addresses and repeat the steps; if the lab was up before the run, that needs lab run --in-place. A second reset at the same time is refused.
             """)
 
     @OptionGroup var options: LabOptions

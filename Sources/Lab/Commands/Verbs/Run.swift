@@ -27,6 +27,9 @@ struct Run: LabVerb {
     @Flag(help: "Leave the lab up after the run.")
     var keep = false
 
+    @Flag(help: "Let a reset or an undo replace the machines of a lab that is up, which removes their volumes and checkpoints.")
+    var inPlace = false
+
     @Flag(name: .customLong("continue"), help: "Continue after failed steps, overriding the lab file.")
     var continues = false
 
@@ -68,15 +71,13 @@ struct Run: LabVerb {
 
     @Flag(
         help: """
-            Change each solution of a lesson in many small ways, and report the variants that its checks accept. May replace light \
-            machines and their checkpoints. With --step, all steps run, and only those that match are changed.
+            Change each solution of a lesson in many small ways, and report the variants that its checks accept. With --step, all steps run, and only those that match are changed.
             """)
     var variants = false
 
     @Flag(
         help: """
-            Begin each exercise of a lesson with an undo, and fail if the newest checkpoint does not work. May replace light machines \
-            and their checkpoints.
+            Begin each exercise of a lesson with an undo, and fail if the newest checkpoint does not work.
             """)
     var undo = false
 
@@ -139,13 +140,15 @@ struct Run: LabVerb {
 
     func run() async throws {
         defer { self.options.removeUnusedInstance() }
-        let topology = try options.find(lab).topology
+        let found = try options.find(lab, for: .creating)
+        let topology = found.topology
         try options.refuseWithinRun(of: topology.name, "run")
         if undo, !topology.isLesson {
             throw LabError("--undo tests exercises, and no step of lab \"\(topology.name)\" has a \"text\": leave the option out")
         }
         // Single steps need what the others have left.
         if from == nil, selection == nil { try await removeAbandoned(topology.name) }
+        if let apart = try runApart(from: found) { return try await apart.run() }
         let isUp = try options.store.load(topology.name) != nil
         var up = up
         if !isUp, !topology.namesOrchestrator { up.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator() }
@@ -166,6 +169,23 @@ struct Run: LabVerb {
         }
         Terminal.write("\n" + reports.map { summary($0) + "\n" }.joined(), to: format == .json ? .errors : .output)
         try finish(reports)
+    }
+
+    /// Returns this run in an instance of its own, if its scripts would replace the light machines of a lab that is up.
+    private func runApart(from found: LabLocator.Found) throws -> Run? {
+        guard !inPlace, from == nil, let state = try options.store.load(found.topology.name), state.isLight,
+            try ScriptSelection.files(each, in: .currentDirectory()).count > 1
+        else { return nil }
+        var apart = self
+        apart.options.instance = "\((options.chosenInstance ?? state.name).prefix(50))-scripts"
+        apart.lab = found.file.path
+        apart.inPlace = true
+        apart.up.light = true
+        apart.up.orchestrator = up.orchestrator ?? state.orchestrator
+        let note =
+            "Each script needs new machines, so lab \"\(state.name)\" stays as it is, and they get a copy; --in-place uses it instead"
+        Terminal.write(note + "\n", to: .errors)
+        return apart
     }
 
     /// Removes the lab of a killed run, before the new one takes over its settings.
@@ -197,7 +217,8 @@ struct Run: LabVerb {
             runner.triesUndo = undo
             if variants { runner.variants = try Pattern(step ?? "^") }
             if !command.isEmpty { runner.command = TestCommand(command, printsToErrors: format == .json) { progress.finish() } }
-            let options = LabRun.Options(runner: runner, up: up.lab, keepsLab: keep, from: from)
+            var options = LabRun.Options(runner: runner, up: up.lab, keepsLab: keep, from: from)
+            options.isInPlace = inPlace
             let github = GitHubReport(workspace, environment: CommandContext.current.environment)
             var workspace = workspace
             workspace.events = observer(workspace, progress, github, stream)

@@ -28,7 +28,7 @@ struct SSH: LabVerb {
 
     func run() async throws {
         let (lab, name) = machine.map { (labOrMachine, $0) } ?? (nil, labOrMachine)
-        let workspace = try await options.workspace(lab)
+        let workspace = try await options.workspace(lab, for: .looking)
         let machine = try MachineSelection(name).machines(of: workspace.topology)
         guard machine.count == 1 else {
             throw LabError("\"\(name)\" matches more than one machine: \(machine.joined(separator: ", "))")

@@ -17,7 +17,7 @@ struct SSHConfiguration: LabVerb {
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .sshConfiguration) }
 
     func run() async throws {
-        let workspace = try await options.workspace(lab)
+        let workspace = try await options.workspace(lab, for: .looking)
         let running = try await workspace.machines().filter { $0.state == .running }.map(\.name)
         guard !running.isEmpty else {
             throw LabError("no machine of lab \"\(workspace.name)\" is running: \(workspace.command("up"))")

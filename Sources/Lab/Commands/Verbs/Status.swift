@@ -19,7 +19,7 @@ struct Status: LabVerb {
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
 
     func run() async throws {
-        let workspace = try await options.workspace(lab)
+        let workspace = try await options.workspace(lab, for: .looking)
         let faults = try FaultList(workspace).all()
         let snapshot = try await LabSnapshot.capture(workspace)
         switch format {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import LabCore
+import LabFile
 
 struct Up: ReportingVerb {
     static let configuration = CommandConfiguration(
@@ -12,6 +13,9 @@ struct Up: ReportingVerb {
     @OptionGroup var up: UpOptions
     @OptionGroup var systems: SystemOptions
 
+    @Flag(help: "Remove the lab first, with its volumes and checkpoints, so that all machines match an edited lab file.")
+    var recreate = false
+
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
@@ -19,8 +23,25 @@ struct Up: ReportingVerb {
         .init(lab: lab, placement: .creating, reads: up.engines.files + systems.list.files, writes: [], relay: .output)
     }
 
+    /// Takes the lab down if its file can bring it up again, and returns the path of that file.
+    private func removeFormerLab() async throws -> String {
+        let found = try options.target(lab, for: .creating)
+        let valid = try options.find(found.file.path)
+        let problems = await LabValidation(valid).problems()
+        guard problems.isEmpty else { throw InvalidLabFile(file: found.file.shownPath, diagnostics: problems) }
+        try options.refuseWithinRun(of: found.topology.name, "up --recreate")
+        try await options.withLockedLab(lab, up: up) { workspace, _ in
+            _ = try await LabDown(workspace.name, fleet: workspace.fleet, store: workspace.store, events: workspace.events).run()
+        }
+        return found.file.path
+    }
+
     func perform() async throws -> LabReport {
-        try await options.withLockedLab(lab, up: up, system: systems.list.only()) { workspace, progress in
+        var up = up
+        let former = recreate ? try options.store.load(options.find(lab).topology.name) : nil
+        up.light = up.light || former?.isLight == true
+        let lab = former == nil ? lab : try await removeFormerLab()
+        return try await options.withLockedLab(lab, up: up, system: systems.list.only()) { workspace, progress in
             let start = SuspendingClock.now
             let summary = try await LabUp(workspace, options: up.lab).run()
             progress.finish()

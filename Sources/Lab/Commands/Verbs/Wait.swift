@@ -30,7 +30,7 @@ struct Wait: ReportingVerb {
     func perform() async throws -> [ServiceReport] {
         let progress = ProgressPrinter(file: "")
         defer { progress.finish() }
-        let lab = try await options.workspace(lab) { progress($0) }
+        let lab = try await options.workspace(lab, for: .looking) { progress($0) }
         try options.store.loadUp(lab.name)
         let goal = ServiceGoal(names[names.count - 1], replicas: replicas.map(Int.init))
         var wait = ServiceWait(lab, for: .services([goal]), timeout: timeout?.duration ?? .seconds(60))

@@ -43,7 +43,7 @@ struct WriteEvidence: ReportingVerb {
 
     func perform() async throws -> Result {
         let start = Date() - (since?.duration ?? .seconds(600)).seconds
-        let workspace = try await options.workspace(lab)
+        let workspace = try await options.workspace(lab, for: checkpoint ? .changing : .looking)
         try options.store.loadUp(workspace.name)
         let lock = checkpoint ? try options.lock(workspace.name) : nil
         defer { lock?.release() }

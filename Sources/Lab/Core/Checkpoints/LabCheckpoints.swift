@@ -45,7 +45,7 @@ public struct LabCheckpoints: Sendable {
     /// Saves the state of all machines of the lab.
     ///
     /// - Parameters:
-    ///   - replaces: replaces an existing checkpoint of the same name. The old one is lost even if the new one fails.
+    ///   - replaces: replaces an existing checkpoint of the same name. The old one stays until the new one is complete.
     ///   - whenIdle: waits until the machines have nothing to do, so that a rewind takes less time.
     ///   - progress: the position of the run that creates the checkpoint.
     /// - Throws: ``LabError``, or the fleet's error after cleaning up.
@@ -62,11 +62,15 @@ public struct LabCheckpoints: Sendable {
                 "lab \"\(lab.name)\" already has a checkpoint \"\(name)\" from \(old.created.formatted(.iso8601)); "
                     + "choose another name, or replace it with --replace")
         }
+        if progress != nil, let old = state.checkpoint(name), old.progress == nil {
+            throw LabError(
+                "the run would replace your checkpoint \"\(name)\"; remove it first (\(lab.command("checkpoints")) --remove \(name))"
+            )
+        }
         let lock = try await lab.store.lockMachines(lab.name, isShared: false)
         defer { lock.release() }
         let machines = try await machinesToSave()
         try await removeIncomplete()
-        if state.checkpoint(name) != nil { try await remove(name) }
         let running = machines.filter { $0.state == .running }.map(\.name)
         if state.isLight {
             lab.events(.note("Light machines save their files, but not their memory: a rewind is a start after a power failure"))
@@ -83,12 +87,19 @@ public struct LabCheckpoints: Sendable {
             // During a fault, the swarm need not become healthy.
             swarm: faults.isEmpty ? try await SwarmHealth.capture(lab, states: answers) : nil)
         checkpoint.faults = faults
+        if state.checkpoints.contains(where: { $0.isComplete && $0.storedName == name }) {
+            checkpoint.fleetName = "replacement-\(UUID().uuidString.prefix(8).lowercased())"
+        }
+        if let progress {
+            checkpoint.source = lab.source == state.source ? nil : lab.source
+            checkpoint.files = StepChanges.digests(ofFilesIn: lab, until: progress.step)
+        }
         checkpoint.processor = state.isLight ? nil : lab.fleet.processor
         checkpoint.unresponsive = Set(running).subtracting(answers.keys).sorted()
         try updateState { $0.checkpoints.append(checkpoint) }
         for machine in machines { lab.events(.machine(machine.name, "saving checkpoint \"\(name)\"")) }
         do {
-            try await lab.fleet.checkpoint(name, of: machines.map(\.name))
+            try await lab.fleet.checkpoint(checkpoint.storedName, of: machines.map(\.name))
             try Task.checkCancellation()
         } catch {
             for machine in machines { lab.events(.machineFailed(machine.name, "checkpoint failed")) }
@@ -98,11 +109,13 @@ public struct LabCheckpoints: Sendable {
         }
         checkpoint.isComplete = true
         try updateState { state in
-            state.checkpoints.removeAll { $0.name == name }
+            state.checkpoints.removeAll { $0.storedName == checkpoint.storedName }
+            state.markForRemoval(name)
             state.checkpoints.append(checkpoint)
             // A user who saves the lab of a killed run wants to keep it.
             state.isTemporary = lab.isTemporary
         }
+        try await removeIncomplete()
         for machine in machines { lab.events(.machineDone(machine.name, "saved in checkpoint \"\(name)\"")) }
         return checkpoint
     }
@@ -152,7 +165,8 @@ public struct LabCheckpoints: Sendable {
         let machines = checkpoint.machines.map(\.name)
         for machine in machines { lab.events(.machine(machine, "rewinding to checkpoint \"\(name)\"")) }
         do {
-            try await lab.fleet.rewind(to: name, of: machines, unresponsive: checkpoint.unresponsive ?? [], log: lab.warnings)
+            try await lab.fleet.rewind(
+                to: checkpoint.storedName, of: machines, unresponsive: checkpoint.unresponsive ?? [], log: lab.warnings)
         } catch is CancellationError {
             lab.events(
                 .note(
@@ -209,11 +223,7 @@ public struct LabCheckpoints: Sendable {
     /// - Throws: ``LabError`` if there is no such checkpoint.
     public func remove(_ name: String) async throws {
         _ = try find(name)
-        try updateState { state in
-            for index in state.checkpoints.indices where state.checkpoints[index].name == name {
-                state.checkpoints[index].isComplete = false
-            }
-        }
+        try updateState { $0.markForRemoval(name) }
         try await removeIncomplete()
     }
 
@@ -225,8 +235,8 @@ public struct LabCheckpoints: Sendable {
         let present = Set(try await lab.fleet.machines().map(\.name))
         for checkpoint in incomplete {
             let machines = checkpoint.machines.map(\.name).filter(present.contains)
-            if !machines.isEmpty { try await lab.fleet.removeCheckpoint(checkpoint.name, of: machines) }
-            try updateState { $0.checkpoints.removeAll { $0.name == checkpoint.name && !$0.isComplete } }
+            if !machines.isEmpty { try await lab.fleet.removeCheckpoint(checkpoint.storedName, of: machines) }
+            try updateState { $0.checkpoints.removeAll { $0.storedName == checkpoint.storedName && !$0.isComplete } }
         }
     }
 
@@ -241,5 +251,11 @@ extension LabCheckpoints.RewindResult {
     public var description: String {
         "rewound to checkpoint \"\(checkpoint.name)\" in \(duration.brief)"
             + (recovery.map { " (\($0.brief) of it for the swarm to recover)" } ?? "")
+    }
+}
+
+extension LabState {
+    fileprivate mutating func markForRemoval(_ name: String) {
+        for index in checkpoints.indices where checkpoints[index].name == name { checkpoints[index].isComplete = false }
     }
 }

@@ -94,14 +94,14 @@ public protocol Fleet: Sendable {
         output: @escaping OutputHandler
     ) async throws -> CommandResult
 
-    /// Adds the variables with which `docker-machine` finds these machines, in commands and shells on the host.
-    func hostEnvironment(with variables: [String: String]) -> [String: String]
+    /// The variables with which `docker-machine` finds these machines, in commands and shells on the host.
+    var hostVariables: [String: String] { get }
 
-    /// Runs a command on the host with `bash -c`, in the ``hostEnvironment(with:)``.
+    /// Runs a command on the host with `bash -c`.
     ///
     /// - Throws: ``CommandTimedOut`` after `timeout`.
     func runOnHost(
-        _ command: String, directory: URL, environment: [String: String], input: Data?, timeout: Duration,
+        _ command: String, directory: URL, environment: LabEnvironment, input: Data?, timeout: Duration,
         output: @escaping OutputHandler
     ) async throws -> CommandResult
 

@@ -105,24 +105,23 @@ public struct LibvirtFleet: Fleet {
         } catch CommandError.timedOut { throw CommandTimedOut(after: timeout) }
     }
 
-    public func hostEnvironment(with variables: [String: String]) -> [String: String] {
-        var environment = variables
-        let path = variables["PATH"] ?? ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin"
-        environment["PATH"] = path.split(separator: ":").contains { $0 == programs.path } ? path : "\(programs.path):\(path)"
-        environment["MACHINE_STORAGE_PATH"] = machines.store.root.path
-        environment["MACHINE_CACHE_PATH"] = machines.store.cache.path
-        environment["LIBVIRT_DEFAULT_URI"] = machines.libvirtURI
-        return environment
+    public var hostVariables: [String: String] {
+        let path = ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin"
+        return [
+            "PATH": path.split(separator: ":").contains { $0 == programs.path } ? path : "\(programs.path):\(path)",
+            "MACHINE_STORAGE_PATH": machines.store.root.path, "MACHINE_CACHE_PATH": machines.store.cache.path,
+            "LIBVIRT_DEFAULT_URI": machines.libvirtURI,
+        ]
     }
 
     public func runOnHost(
-        _ command: String, directory: URL, environment: [String: String], input: Data?, timeout: Duration,
+        _ command: String, directory: URL, environment: LabEnvironment, input: Data?, timeout: Duration,
         output: @escaping OutputHandler
     ) async throws -> CommandResult {
         var bash = Processes.Command("bash", ["-c", command])
         bash.directory = directory
         bash.input = input
-        bash.environment = hostEnvironment(with: environment).mapValues { $0 }
+        bash.environment = environment.changes
         bash.timeout = timeout
         do {
             return try await bash.run(output: output)
@@ -161,10 +160,7 @@ public struct LibvirtFleet: Fleet {
         ]
     }
 
-    public var dockerConfiguration: URL? {
-        let set = ProcessInfo.processInfo.environment["DOCKER_CONFIG"] ?? ""
-        return set.isEmpty ? FileManager.default.homeDirectoryForCurrentUser.appending(path: ".docker") : URL(filePath: set)
-    }
+    public var dockerConfiguration: URL? { ImageEngine.clientFolder() }
 
     public func sshConfiguration(of name: String) async throws -> String {
         let machine = try machines.machine(name)

@@ -14,6 +14,8 @@ public struct LabUp: Sendable {
         public var keepsOnFailure: Bool
         /// Time limit for all nodes to become ready.
         public var timeout: Duration
+        /// Only names the ``MachineChanges``, so that a learner can go on after an upgrade of the lesson.
+        public var acceptsFormerMachines = false
 
         public init(parallel: Int = 4, keepsOnFailure: Bool = false, timeout: Duration = .seconds(600)) {
             self.parallel = parallel
@@ -49,7 +51,7 @@ public struct LabUp: Sendable {
     public func run() async throws -> Summary {
         if try lab.store.load(lab.name) != nil { try await LabCheckpoints(lab).removeIncomplete() }
         let before = try lab.store.load(lab.name)
-        if let before, before.file != lab.file.path, FileManager.default.fileExists(atPath: before.file) {
+        if let before, !before.isFrom(lab.file), FileManager.default.fileExists(atPath: before.file) {
             throw LabError(
                 "a lab called \"\(lab.name)\" is up from another file, \(before.file); take that one down first (\(lab.command("down")))"
             )
@@ -58,10 +60,16 @@ public struct LabUp: Sendable {
         try checkOwnership(present, owned: Set(before?.machines ?? []))
         try checkOrchestrator(present, before)
         try checkRequests(present, before)
+        if let changes = try await MachineChanges(lab).description() {
+            guard options.acceptsFormerMachines else { throw LabError(changes) }
+            lab.events(.note(changes))
+        }
         let images = try await LocalImage.find(lab.topology.images, in: lab.file.deletingLastPathComponent())
 
         var state = before ?? LabState(name: lab.name, file: lab.file.path, source: lab.source)
-        state.source = lab.source
+        state.machineSettings = machineSettings(present, before)
+        state.file = lab.file.path
+        state.replaceSource(by: lab.source)
         state.orchestrator = lab.topology.orchestrator
         state.isLight = lab.topology.isLight
         state.isFaithful = lab.topology.isFaithful
@@ -95,6 +103,15 @@ public struct LabUp: Sendable {
             if options.keepsOnFailure { throw error }
             try await rollBack(created.withLock { $0 }, to: before, after: error)
             throw error
+        }
+    }
+
+    /// Returns the settings of the lab file, except where an existing machine keeps others.
+    private func machineSettings(_ present: [FleetMachine], _ before: LabState?) -> [String: [String: String]] {
+        let existing = Set(present.filter { $0.state != nil }.map(\.name))
+        let recorded = before.map { MachineSettingsRecord.stored(in: $0, of: lab) } ?? [:]
+        return MachineSettingsRecord.all(of: lab).merging(recorded.filter { existing.contains($0.key) }) { wanted, former in
+            wanted.merging(former) { $1 }
         }
     }
 

@@ -11,21 +11,17 @@ struct CommandEnvironment {
     /// Writes the files, and returns the whole environment.
     func variables() async throws -> [String: String] {
         let own = ProcessInfo.processInfo.environment
-        var variables = try await HostSession(of: lab, content: position.session).variables(with: lab.fleet)
+        var variables = try await HostSession.forTests(of: lab, content: position.session).variables(with: lab.fleet)
         // The command runs in the user's folder, and not in the shell of the steps.
         for name in ["PWD", "OLDPWD", "SHELL", "SHLVL", "_"] { variables[name] = own[name] }
         variables.merge(lab.values(at: position).filter(\.value.fitsEnvironment)) { exported, _ in exported }
-        // A step may have chosen another engine.
-        if variables["DOCKER_HOST"] == nil, let manager = await DockerContext.manager(of: lab) {
-            variables.merge(try await lab.fleet.environment(of: manager)) { $1 }
-        }
         let machines = try await lab.machines()
         for machine in machines {
             variables[Self.addressVariable(of: machine.name)] = machine.address ?? machine.reservedAddress
         }
         let running = machines.filter { $0.state == .running }.map(\.name)
         return variables.merging([
-            "LAB": lab.name, CommandRun.variable: run.id, "LAB_HOST": "localhost",
+            "LAB": lab.name, CommandRun.variable: run.id,
             "LAB_MACHINES": machines.map(\.name).joined(separator: " "),
             "LAB_SSH_CONFIG": try write(await lab.sshConfiguration(of: running), to: "ssh-config"),
             "ANSIBLE_INVENTORY": try write(await AnsibleInventory(of: lab).text, to: "inventory.yaml"),

@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 import Processes
 
 /// A shell session on the host that all host steps share, as if a person typed them into one terminal. Environment, shell
@@ -8,8 +9,7 @@ import Processes
 /// because `docker-machine env` adapts its output to it.
 package struct HostSession: Sendable {
     let directory: URL
-    /// Additional variables for every step.
-    private let environment: [String: String]
+    private let environment: LabEnvironment
     private let state: AnonymousFile
 
     package static let wrapper = ShellScript(
@@ -22,36 +22,45 @@ package struct HostSession: Sendable {
 
     /// - Parameters:
     ///   - directory: the initial working directory.
-    ///   - environment: additional variables for every step.
     ///   - content: the saved state of an earlier session.
-    init(directory: URL, environment: [String: String] = [:], content: String? = nil) throws {
+    init(directory: URL, environment: LabEnvironment = .init(), content: String? = nil) throws {
         self.directory = directory
         self.environment = environment
-        state = try AnonymousFile(content: content ?? "")
+        state = try AnonymousFile(content: Secrets.ofThisProcess.restoring(content ?? "", isShell: true))
     }
 
     /// The session of a lab's host steps, which begins in the folder of its file.
     init(of lab: Workspace, content: String?) throws {
-        try self.init(directory: lab.file.deletingLastPathComponent(), environment: lab.hostEnvironment, content: content)
+        try self.init(
+            directory: lab.file.deletingLastPathComponent(), environment: lab.environment,
+            content: content.map { StoredSession.migrated($0, of: lab) })
+    }
+
+    /// Returns the session of a script or a test command. Docker's client reaches the first manager, unless a step has chosen an engine.
+    static func forTests(of lab: Workspace, content: String?) async throws -> HostSession {
+        let steps = try HostSession(of: lab, content: content)
+        guard steps.content?.contains("\ndeclare -x DOCKER_HOST=") != true else { return steps }
+        return try HostSession(directory: steps.directory, environment: await lab.testEnvironment(), content: steps.content)
     }
 
     /// A session with the same state, which does not change this one.
     func copy() throws -> HostSession { try HostSession(directory: directory, environment: environment, content: content) }
 
-    /// The state saved by the last step; nil before the first.
-    var content: String? { state.content.flatMap { $0.isEmpty ? nil : $0 } }
+    /// The state saved by the last step, without the user's secrets; nil before the first.
+    var content: String? { state.content.flatMap { $0.isEmpty ? nil : Secrets.ofThisProcess.withholding($0, isShell: true) } }
 
     /// Returns the start-up file of an interactive bash that continues this session. Later steps see what was typed there.
     func startUpFile(with fleet: any Fleet) async -> String {
-        Self.startUpFile(state: state.path, direct: await fleet.directAddresses())
+        Self.startUpFile(state: state.path, direct: await fleet.directAddresses(), environment: environment)
     }
 
     /// - Parameters:
     ///   - state: the path of the file with the session.
     ///   - direct: the addresses that need no proxy.
-    package static func startUpFile(state: String, direct: [String]) -> String {
+    ///   - environment: nil in a machine.
+    package static func startUpFile(state: String, direct: [String], environment: LabEnvironment? = nil) -> String {
         """
-        [ ! -r ~/.bashrc ] || . ~/.bashrc
+        \(environment?.startUpFile ?? LabEnvironment.userStartUp)
         __lab_state=\(ShellWord.quote(state)) __lab_direct=\(ShellWord.quote(direct.joined(separator: " ")))
         \(ShellScript(PackageResources.session_sh).text)
         PROMPT_COMMAND=__lab_save
@@ -77,18 +86,19 @@ package struct HostSession: Sendable {
         output: @escaping OutputHandler
     ) async throws -> CommandResult {
         let own = ProcessInfo.processInfo.environment
-        var environment = environment.merging((scriptValues ?? [:]).filter { own[$0.key] == nil && $0.value.fitsEnvironment }) {
-            old, _ in old
+        var variables = (scriptValues ?? [:]).filter {
+            own[$0.key] == nil && environment[$0.key] == nil && $0.value.fitsEnvironment
         }
-        environment["LAB_STRICT"] = isStrict ? Self.strictness : ""
-        environment["LAB_SCRIPT"] = scriptValues == nil ? "" : "1"
-        environment["LAB_STATE"] = state.path
+        variables["LAB_STRICT"] = isStrict ? Self.strictness : ""
+        variables["LAB_SCRIPT"] = scriptValues == nil ? "" : "1"
+        variables["LAB_STATE"] = state.path
         let file = try AnonymousFile(content: command)
         defer { withExtendedLifetime(file) {} }
-        environment["LAB_COMMAND"] = file.path
-        environment["LAB_DIRECT"] = await fleet.directAddresses().joined(separator: " ")
+        variables["LAB_COMMAND"] = file.path
+        variables["LAB_DIRECT"] = await fleet.directAddresses().joined(separator: " ")
         return try await fleet.runOnHost(
-            Self.wrapper, directory: directory, environment: environment, input: input, timeout: timeout, output: output)
+            Self.wrapper, directory: directory, environment: environment.adding(variables), input: input, timeout: timeout,
+            output: output)
     }
 }
 

@@ -14,6 +14,7 @@ public struct LabReset: Sendable {
     public init(_ lab: Workspace, within run: CommandRun? = nil) {
         self.lab = lab
         guard let run else { return }
+        self.lab.keepsMachines = run.keepsMachines ?? false
         self.lab.formerAddresses = run.addresses
         self.lab.topology.network = lab.topology.network ?? run.subnet.flatMap { try? IPv4Subnet($0) }
     }

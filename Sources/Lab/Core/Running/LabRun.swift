@@ -11,6 +11,8 @@ public struct LabRun: Sendable {
         public var keepsLab: Bool
         /// Rewinds to this checkpoint and runs only the steps after it.
         public var from: String?
+        /// Lets a reset or an undo replace the machines of a lab that was up before.
+        public var isInPlace = false
 
         public init(
             runner: LabRunner.Options = .init(), up: LabUp.Options = .init(), keepsLab: Bool = false, from: String? = nil
@@ -45,6 +47,7 @@ public struct LabRun: Sendable {
         let wasUp = try lab.store.load(lab.name) != nil
         var lab = lab
         lab.isTemporary = !wasUp && !options.keepsLab && !options.up.keepsOnFailure && !options.runner.failures.savesMachines
+        lab.keepsMachines = wasUp && !options.isInPlace
         var runner = options.runner
         if let from = options.from {
             runner.from = try await rewind(to: from)
@@ -85,12 +88,20 @@ public struct LabRun: Sendable {
         }
         let steps = lab.topology.steps
         let now = progress.step == 0 ? [""] : progress.step <= steps.count ? steps[progress.step - 1].names : []
-        guard try now.contains(progress.name) || isOnlyRenamed(progress) else {
+        guard try now.contains(progress.name) || isOnlyRenamed(progress, of: checkpoint) else {
             throw LabError(
                 "the lab file has changed: checkpoint \"\(name)\" was created after step \(progress.step), "
                     + "\"\(progress.name)\", which " + (now.first.map { "is now \"\($0)\"" } ?? "no longer exists")
                     + "\nRewind without running steps: \(lab.command("rewind")) \(name). Run single steps: lab run --step PATTERN"
             )
+        }
+        try await MachineChanges(lab).refuse()
+        let changes = try StepChanges.since(checkpoint, in: lab)
+        guard changes.isEmpty else {
+            throw LabError(
+                "checkpoint \"\(name)\" was created before these were edited: \(changes.joined(separator: "; "))\n"
+                    + "Continue from an earlier checkpoint (\(lab.command("checkpoints"))), or take the lab down "
+                    + "(\(lab.command("down"))) and run all steps")
         }
         let result = try await checkpoints.rewind(to: name)
         lab.events(.note("Lab \"\(lab.name)\" \(result.description)"))
@@ -98,9 +109,9 @@ public struct LabRun: Sendable {
     }
 
     /// Returns true if the lab file has only another name for the last step before a checkpoint.
-    private func isOnlyRenamed(_ progress: Checkpoint.Progress) throws -> Bool {
+    private func isOnlyRenamed(_ progress: Checkpoint.Progress, of checkpoint: Checkpoint) throws -> Bool {
         let index = progress.step - 1
-        guard lab.topology.steps.indices.contains(index), let source = try lab.store.load(lab.name)?.source,
+        guard lab.topology.steps.indices.contains(index), let source = try checkpoint.source ?? lab.store.load(lab.name)?.source,
             let old = TopologyReader.read(source).topology?.steps, old.indices.contains(index)
         else { return false }
         return old[index].name == progress.name && old[index].action == lab.topology.steps[index].action
@@ -128,7 +139,7 @@ public struct LabRun: Sendable {
     /// Removes the checkpoints of an earlier run, because this run starts from a different state.
     private func removeStepCheckpoints() async throws {
         let checkpoints = LabCheckpoints(lab)
-        for checkpoint in try checkpoints.all() where Names.isStepCheckpoint(checkpoint.name) {
+        for checkpoint in try checkpoints.all() where checkpoint.progress != nil && Names.isStepCheckpoint(checkpoint.name) {
             try await checkpoints.remove(checkpoint.name)
         }
     }

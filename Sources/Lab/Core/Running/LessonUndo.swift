@@ -29,6 +29,12 @@ package struct LessonUndo {
                 lab.events(.note("\(error)"))
             }
         }
+        let own = try LabCheckpoints(lab).all().filter { $0.progress == nil }.map(\.name)
+        guard own.isEmpty || !lab.topology.isLight else {
+            throw LabError(
+                "the undo needs new machines, and would remove your checkpoints; remove them first: "
+                    + lab.command("checkpoints") + own.map { " --remove \($0)" }.joined())
+        }
         try await createAgain()
         return try await repeatSteps(after: .init(step: 0, name: ""), until: number, isUndo: true)
     }
@@ -113,12 +119,17 @@ package struct LessonUndo {
 
     /// In the order of their steps.
     private func ownCheckpoints() throws -> [Checkpoint] {
-        try LabCheckpoints(lab).all().filter { Names.isStepCheckpoint($0.name) }
+        try LabCheckpoints(lab).all().filter { $0.progress != nil && Names.isStepCheckpoint($0.name) }
             .sorted { ($0.progress?.step ?? 0) < ($1.progress?.step ?? 0) }
     }
 
     /// Replaces all machines by new ones with the same addresses, which commands on the learner's screen contain.
     package func createAgain() async throws {
+        guard !lab.keepsMachines else {
+            throw LabError(
+                "that needs new machines, but lab \"\(lab.name)\" was up before the run, and its volumes and checkpoints would be lost; "
+                    + "give the run machines of its own with --instance NAME, or let it replace these with --in-place")
+        }
         // They belong to the old machines.
         let checkpoints = LabCheckpoints(lab)
         for checkpoint in try checkpoints.all() { try? await checkpoints.remove(checkpoint.name) }

@@ -24,9 +24,9 @@ struct ScriptStart: Sendable {
     mutating func session(isLast: Bool) async throws -> HostSession {
         defer { isUsed = true }
         do {
-            if isUsed { return try HostSession(of: lab, content: await LabReset(lab.quiet).run().position.session) }
+            if isUsed { return try await .forTests(of: lab, content: LabReset(lab.quiet).run().position.session) }
             if !isLast { try await LabReset(lab).prepare(at: position) }
-            return try HostSession(of: lab, content: position.session)
+            return try await .forTests(of: lab, content: position.session)
         } catch {
             try Task.checkCancellation()
             throw StepError(description: "cannot prepare the machines for the script: \(error)")

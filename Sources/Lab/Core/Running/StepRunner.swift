@@ -215,7 +215,8 @@ struct StepRunner: Sendable {
         do {
             let result = try await OutputLimit(bytes: Self.maxOutput).run({ _, _ in }) {
                 try await fleet.runOnHost(
-                    probe.command, directory: FileManager.default.temporaryDirectory, environment: probe.environment, input: nil,
+                    probe.command, directory: FileManager.default.temporaryDirectory,
+                    environment: lab.environment.adding(probe.environment), input: nil,
                     timeout: probe.timeout, output: $0)
             }
             return Outcome(statuses: [result.status], stdout: result.text, stderr: result.errorText)
@@ -227,9 +228,10 @@ struct StepRunner: Sendable {
         .init(step: number, name: step.name, captured: captured(values), session: session.content)
     }
 
-    /// The captured variables without the constants of the lab file, which may change between runs.
+    /// The captured variables without the constants of the lab file, which may change between runs, and without the user's secrets.
     func captured(_ values: [String: String]) -> [String: String] {
-        values.filter { topology.variables[$0.key] != $0.value }
+        let secrets = Secrets.ofThisProcess
+        return values.filter { topology.variables[$0.key] != $0.value }.mapValues { secrets.withholding($0) }
     }
 
     /// - Returns: false if the command timed out, or printed too much.

@@ -52,7 +52,7 @@ public struct TestCommand: Sendable {
             let machines = try await lab.machines()
             let run = CommandRun(
                 addresses: machines.reduce(into: [:]) { $0[$1.name] = $1.reservedAddress },
-                subnet: machines.lazy.compactMap(\.subnet).first)
+                subnet: machines.lazy.compactMap(\.subnet).first, keepsMachines: lab.keepsMachines)
             try await LabReset(lab).prepare(at: position)
             try lab.store.begin(run, of: lab.name)
             let environment = try await CommandEnvironment(lab: lab, run: run, position: position).variables()

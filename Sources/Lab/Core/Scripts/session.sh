@@ -2,25 +2,44 @@
 # Continues the session that is saved in the file $__lab_state. $__lab_direct has the addresses of the machines.
 # shellcheck disable=SC2154,SC1090 # the beginning of a step, or the start-up file, sets both
 
-# Restores the state, or begins without the settings of the user's own Docker client.
-if [ -s "$__lab_state" ]; then . "$__lab_state"
-else unset DOCKER_HOST DOCKER_TLS_VERIFY DOCKER_CERT_PATH DOCKER_MACHINE_NAME DOCKER_CONTEXT; export SHELL=$BASH; fi
+# The session is only what differs from the shell as it is now, so that the user's own variables and functions are never saved.
+export SHELL=$BASH
+declare -A __lab_inherited
+for __lab_name in $(compgen -v); do __lab_inherited[$__lab_name]=${!__lab_name@a}:${!__lab_name}; done 2>/dev/null
+for __lab_name in $(compgen -A function); do __lab_inherited["$__lab_name()"]=; done
 
-# Saves the state of the shell.
+[ ! -s "$__lab_state" ] || . "$__lab_state"
+
+# Saves the session. Its first line tells it from that of a former release, which has the whole environment.
 __lab_save() {
     local __lab_name __lab_dump
     __lab_dump=$(
+        set +u
+        echo '# changes'
         for __lab_name in $(compgen -v); do
+            __lab_is_saved "$__lab_name" && [ "${!__lab_name@a}:${!__lab_name}" != "${__lab_inherited[$__lab_name]}" ] || continue
+            declare -p "$__lab_name"
+        done
+        for __lab_name in "${!__lab_inherited[@]}"; do
             case $__lab_name in
-            BASH*|__lab_*|EUID|PPID|UID|SHELLOPTS|GROUPS|FUNCNAME|DIRSTACK|PIPESTATUS|LINENO|RANDOM|SRANDOM|SECONDS|LAB_VALUE_*) ;;
-            EPOCH*|HISTCMD|COMP_*|OPTIND|OPTERR|SHLVL|_) ;;
-            *) declare -p "$__lab_name" ;;
+            # Without these, the next step would reach the user's own engine.
+            *'()' | DOCKER_HOST | DOCKER_CONTEXT) ;;
+            *) if __lab_is_saved "$__lab_name" && [[ ! -v $__lab_name ]]; then echo "unset $__lab_name"; fi ;;
             esac
         done
-        declare -f
+        for __lab_name in $(compgen -A function); do
+            [[ $__lab_name == __lab_* || -n ${__lab_inherited["$__lab_name()"]+inherited} ]] || declare -f -- "$__lab_name"
+        done
         printf 'cd -- %q\n' "$PWD"
     ) 2>/dev/null
     printf '%s\n' "$__lab_dump" >| "$__lab_state"
+}
+
+__lab_is_saved() { # NAME
+    case $1 in
+    BASH*|__lab_*|EUID|PPID|UID|SHELLOPTS|GROUPS|FUNCNAME|DIRSTACK|PIPESTATUS|LINENO|RANDOM|SRANDOM|SECONDS|LAB_VALUE_*) return 1 ;;
+    EPOCH*|HISTCMD|COMP_*|OPTIND|OPTERR|SHLVL|_) return 1 ;;
+    esac
 }
 
 # Adds the machines to the hosts that need no proxy.

@@ -13,7 +13,8 @@ public enum LocalImage: Sendable {
     /// Returns nil if neither Docker nor Podman has an image of this name.
     init?(built name: String) async {
         for engine in ["docker", "podman"] {
-            var command = Processes.Command(engine, ["image", "inspect", "--format", "{{.Id}}", "--", LoadedImage.tagged(name)])
+            var command = ImageEngine().command(
+                engine, ["image", "inspect", "--format", "{{.Id}}", "--", LoadedImage.tagged(name)])
             command.timeout = .seconds(30)
             guard let result = try? await command.run(), result.succeeded else { continue }
             self = .built(name, engine: engine)
@@ -33,7 +34,7 @@ public enum LocalImage: Sendable {
             guard let image = file.isFile ? .archive(file) : await LocalImage(built: name) else {
                 throw LabError(
                     "there is no image \"\(name)\" in Docker or Podman here, and no such file: build it first, "
-                        + "for example with docker build --tag \(name) ."
+                        + "for example with docker build --tag \(name) . If another computer has it, name its engine in \(ImageEngine.variable)"
                         + (await dockerProblem().map { "\nDocker says: \($0)" } ?? ""))
             }
             found.append(image)
@@ -43,7 +44,7 @@ public enum LocalImage: Sendable {
 
     /// Returns why an installed Docker does not answer, for example because the user may not use it.
     static func dockerProblem() async -> String? {
-        var command = Processes.Command("docker", ["version"])
+        var command = ImageEngine().command("docker", ["version"])
         command.timeout = .seconds(30)
         do {
             let result = try await command.run()
@@ -59,7 +60,7 @@ public enum LocalImage: Sendable {
             ["-o", "pipefail", "-c", #""$@" | cat >"$0""#, archive, engine, "image", "save"] + format + [
                 LoadedImage.tagged(image)
             ]
-        let result = try await Processes.Command("bash", saving).run()
+        let result = try await ImageEngine().command("bash", saving).run()
         guard result.succeeded else {
             throw LabError("cannot save the image \(image): \(result.errorText.nonEmptyLines.last ?? "")")
         }

@@ -54,6 +54,7 @@ struct StackMounts {
 
     private func onHost(_ command: String) async throws -> CommandResult {
         try await lab.fleet.runOnHost(
-            command, directory: URL(filePath: "/"), environment: [:], input: nil, timeout: .seconds(600), output: { _, _ in })
+            command, directory: URL(filePath: "/"), environment: lab.environment, input: nil, timeout: .seconds(600),
+            output: { _, _ in })
     }
 }

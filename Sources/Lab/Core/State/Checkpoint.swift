@@ -46,6 +46,12 @@ public struct Checkpoint: Codable, Sendable, Equatable {
     var faults: [ActiveFault]?
     /// The machines that ran, but whose engines did not answer; nil in checkpoints of older versions.
     var unresponsive: [String]?
+    /// The name in the fleet, if that is not ``name``, because the checkpoint was saved beside the one that it has replaced.
+    var fleetName: String?
+    /// The text of the lab file that the run has followed; nil if that is the lab's ``LabState/source``.
+    var source: String?
+    /// The digests of the files that the finished steps name, by their paths; nil in checkpoints of older versions.
+    var files: [String: String]?
     /// False while the checkpoint is being created or removed, and after an interruption of either.
     public var isComplete: Bool
 
@@ -60,6 +66,9 @@ public struct Checkpoint: Codable, Sendable, Equatable {
         self.swarm = swarm
         self.isComplete = isComplete
     }
+
+    /// The name under which the fleet stores memory and disks.
+    var storedName: String { fleetName ?? name }
 
     static func name(beforeStep number: Int) -> String { "step-\(number)" }
 }

@@ -13,6 +13,8 @@ public struct CommandRun: Codable, Sendable, Equatable {
     /// The addresses of the machines, which the command's environment contains, and which a reset therefore keeps.
     var addresses: [String: String]
     var subnet: String?
+    /// The run's ``Workspace/keepsMachines``.
+    var keepsMachines: Bool?
 
     /// Ends the processes that the command has started, except for daemons, which have sessions of their own.
     ///

@@ -30,6 +30,8 @@ public struct LabState: Codable, Sendable, Equatable {
     public var checkpoints: [Checkpoint]
     /// Set before the machines are suspended, and cleared after they have resumed.
     public var suspension: Suspension?
+    /// The settings with which each machine was created, as ``MachineSettingsRecord`` describes them. Nil in files of former releases.
+    var machineSettings: [String: [String: String]]?
     /// Nil until the machines can log in to each other.
     var logins: LoginKey?
 
@@ -68,7 +70,25 @@ public struct LabState: Codable, Sendable, Equatable {
         isTemporary = try values.decodeIfPresent(Bool.self, forKey: .isTemporary) ?? false
         checkpoints = try values.decodeIfPresent([Checkpoint].self, forKey: .checkpoints) ?? []
         suspension = try values.decodeIfPresent(Suspension.self, forKey: .suspension)
+        machineSettings = try values.decodeIfPresent([String: [String: String]].self, forKey: .machineSettings)
         logins = try values.decodeIfPresent(LoginKey.self, forKey: .logins)
+    }
+
+    /// Returns true if the lab came up from this file, under any of its paths.
+    func isFrom(_ other: URL) -> Bool {
+        URL(filePath: file).resolvingSymlinksInPath().path == other.resolvingSymlinksInPath().path
+    }
+
+    /// True for the swarm that `lab try --keep` has left. Its ``file`` is a Compose file, and its ``source`` was generated.
+    var isTrial: Bool { source.wholeMatch(of: #/name: "[^"]+"\nmanagers: \d+\nworkers: \d+\n/#) != nil }
+
+    /// Takes the text of an edited lab file. The checkpoints of runs keep the text that their steps came from.
+    mutating func replaceSource(by text: String) {
+        guard text != source else { return }
+        for index in checkpoints.indices where checkpoints[index].progress != nil {
+            checkpoints[index].source = checkpoints[index].source ?? source
+        }
+        source = text
     }
 
     /// The complete checkpoint with this name.

@@ -145,3 +145,11 @@ struct DockerContext: Sendable {
         if let permissions { try FileManager.default.setAttributes([.posixPermissions: permissions], ofItemAtPath: file.path) }
     }
 }
+
+extension Workspace {
+    /// Returns the ``environment`` for tests, in which Docker's client reaches the first manager.
+    public func testEnvironment() async throws -> LabEnvironment {
+        guard let manager = await DockerContext.manager(of: self) else { return environment }
+        return environment.adding(try await fleet.environment(of: manager))
+    }
+}

@@ -12,6 +12,8 @@ public struct Workspace: Sendable {
     public var events: LabEvents
     /// True if this command creates the lab, and removes it at its end.
     public var isTemporary = false
+    /// True if the machines may hold the user's work, so that this command must not replace them by new ones.
+    public var keepsMachines = false
     /// The addresses that new machines get if the lab file names none.
     var formerAddresses: [String: String] = [:]
     public var workstation: (any Workstation)?
@@ -77,20 +79,22 @@ public struct Workspace: Sendable {
 
     /// The constants of the lab file, and the values captured until a position.
     func values(at position: Checkpoint.Progress?) -> [String: String] {
-        topology.variables.merging(position?.captured ?? [:]) { $1 }
+        let secrets = Secrets.ofThisProcess
+        return topology.variables.merging((position?.captured ?? [:]).mapValues { secrets.restoring($0) }) { $1 }
     }
 
-    /// Variables for commands on the host. Machines that `docker-machine` creates there get the lab's settings.
-    public var hostEnvironment: [String: String] {
-        [
+    /// The environment of commands and shells on the host. `lab` means this lab there, and `docker-machine` creates machines with its
+    /// settings.
+    public var environment: LabEnvironment {
+        var variables = [
+            "LAB": name, "LAB_HOST": "localhost", "LAB_INSTANCE": store.instance ?? "",
             "MACHINE_ORCHESTRATOR": topology.orchestrator.rawValue, "MACHINE_LIGHT": topology.isLight ? "1" : "0",
             "MACHINE_STAND_INS": topology.imageOrder == .standInsFirst ? "1" : "0",
             "MACHINE_FAITHFUL": topology.isFaithful ? "1" : "0",
-        ].merging(topology.engine.map { ["MACHINE_ENGINE_VERSION": $0.argument] } ?? [:]) { $1 }
+        ]
+        variables["MACHINE_ENGINE_VERSION"] = topology.engine?.argument
+        return LabEnvironment().adding(fleet.hostVariables).adding(variables)
     }
-
-    /// The environment of a shell on the host in which `docker-machine` creates and finds the lab's machines.
-    public var shellEnvironment: [String: String] { fleet.hostEnvironment(with: hostEnvironment) }
 
     /// The request that creates one of the lab's machines.
     package func request(for machine: TopologyMachine) -> CreateRequest {

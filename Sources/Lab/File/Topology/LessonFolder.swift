@@ -49,20 +49,37 @@ public struct LessonFolder: Sendable {
 
     /// Returns the pictures of a text as `data:` addresses, by their paths in the text. Leaves out those that the folder lacks.
     public func pictures(in markdown: String) -> [String: String] {
-        let paths = markdown.matches(of: #/!\[[^\]]*\]\(<?([^)\s>]+)|<img\b[^<>]*?\bsrc=["']?([^"'\s<>]+)/#).compactMap {
-            $0.1 ?? $0.2
-        }
-        return paths.prefix(12).map(String.init).reduce(into: [:]) { $0[$1] = picture(at: $1) }
+        Self.picturePaths(in: markdown).prefix(12).reduce(into: [:]) { $0[$1] = picture(at: $1) }
     }
 
     /// Returns a picture as a `data:` address; nil if the folder lacks it.
     public func picture(at path: String) -> String? {
+        guard let (file, type) = pictureFile(at: path), let content = Self.content(of: file, limit: Self.maxPictureSize) else {
+            return nil
+        }
+        return "data:image/\(type);base64,\(content.base64EncodedString())"
+    }
+
+    /// Returns the files of all pictures that a lesson shows.
+    package func pictureFiles(of lesson: Topology) -> [URL] {
+        let texts = lesson.steps.compactMap(\.exercise).flatMap { [$0.text] + $0.otherTexts }
+        let all = texts + [lesson.syllabus.goals, lesson.syllabus.summary].compactMap(\.self)
+        let paths =
+            all.flatMap(\.versions).flatMap { Self.picturePaths(in: $0.text) } + [lesson.syllabus.picture].compactMap(\.self)
+        return paths.compactMap { pictureFile(at: $0)?.file }
+    }
+
+    private static func picturePaths(in markdown: String) -> [String] {
+        markdown.matches(of: #/!\[[^\]]*\]\(<?([^)\s>]+)|<img\b[^<>]*?\bsrc=["']?([^"'\s<>]+)/#).compactMap { $0.1 ?? $0.2 }
+            .map(String.init)
+    }
+
+    private func pictureFile(at path: String) -> (file: URL, type: String)? {
         let name = URL(filePath: path.removingPercentEncoding ?? path)
         // Platforms serve a scenario's pictures under addresses of their own.
         guard let type = Self.pictureTypes[name.pathExtension.lowercased()], !path.contains("://"),
-            let file = file(path.removingPercentEncoding ?? path) ?? file("assets/\(name.lastPathComponent)"),
-            let content = Self.content(of: file, limit: Self.maxPictureSize)
+            let file = file(path.removingPercentEncoding ?? path) ?? file("assets/\(name.lastPathComponent)")
         else { return nil }
-        return "data:image/\(type);base64,\(content.base64EncodedString())"
+        return (file, type)
     }
 }

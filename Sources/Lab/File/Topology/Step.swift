@@ -91,6 +91,23 @@ public struct Step: Sendable, Equatable {
         }
     }
 
+    /// The commands that the step runs on the host, with those of its checks, mistakes and alternatives.
+    package var hostCommands: [String] {
+        var parts: [Step] = []
+        if let exercise {
+            parts = exercise.checks.map(\.probe) + exercise.afterRestart
+            parts += (exercise.mistakes.map(\.attempt) + exercise.alternatives).flatMap(\.steps)
+        }
+        var own: [String] = []
+        switch action {
+        case .run(let command, on: .host): own = [input.map { "\(command)\n\($0)" } ?? command]
+        case .type(let commands): own = commands.filter { $0.place == .host }.map(\.text)
+        case .examine(let checks, _): parts += checks.map(\.probe)
+        default: break
+        }
+        return own + parts.flatMap(\.hostCommands)
+    }
+
     /// All variables in the texts of the step.
     package var references: [String] {
         var texts = [input ?? ""] + expect.conditions.flatMap { $0.texts }

@@ -1,12 +1,15 @@
+import Crypto
+import DockerAPI
 import Foundation
 import LabCompose
 import LabFile
 import MachineModel
 
-/// Writes the page, the override file and the labs of a report into a folder. It only replaces files that an earlier report has left.
+/// Writes the page, the override file and the labs of a report into a folder. It only replaces files that are as an earlier report has
+/// left them.
 package struct ReportFiles {
-    /// The words in the first lines of each file by which a later run knows it.
-    static let signature = "Written by lab try --survive, and replaced by its next run."
+    /// The words in the first lines of each file by which a later run knows it. A checksum of the file follows them.
+    static let signature = "Written by lab try --survive, and replaced by its next run unless you edit it."
 
     private let folder: URL
     private let inputs: Set<String>
@@ -111,16 +114,23 @@ package struct ReportFiles {
     private func isReplaceable(_ file: URL) -> Bool {
         guard FileManager.default.fileExists(atPath: file.path) else { return true }
         guard !inputs.contains(file.resolvingSymlinksInPath().path), file.isFile,
-            let handle = FileHandle(forReadingAtPath: file.path)
+            let text = try? String(contentsOf: file, encoding: .utf8), let end = text.firstRange(of: Self.signature)?.upperBound
         else { return false }
-        defer { try? handle.close() }
-        return String(decoding: (try? handle.read(upToCount: 200)) ?? Data(), as: UTF8.self).contains(Self.signature)
+        return text == Self.withChecksum(text[..<end] + text[end...].dropFirst(Self.checksum(of: "").count))
+    }
+
+    private static func withChecksum(_ text: Substring) -> String {
+        String(text.replacing(signature, with: signature + checksum(of: text), maxReplacements: 1))
+    }
+
+    private static func checksum(of text: Substring) -> String {
+        " (\(SHA256.hash(data: Data(text.utf8)).prefix(4).hexadecimal))"
     }
 
     private func shown(_ name: String) -> String { folder.appending(path: name).path(from: .currentDirectory()) }
 
     private func save(_ text: String, as name: String) throws {
-        do { try Data(text.utf8).write(to: folder.appending(path: name), options: .atomic) } catch {
+        do { try Data(Self.withChecksum(text[...]).utf8).write(to: folder.appending(path: name), options: .atomic) } catch {
             throw LabError("cannot write \(shown(name)): \(error.localizedDescription)")
         }
     }

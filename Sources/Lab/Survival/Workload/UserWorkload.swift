@@ -119,7 +119,7 @@ final class UserWorkload: Sendable {
     private func run(_ command: String, adding variables: [String: String] = [:], timeout: Duration? = nil) async throws
         -> CommandResult
     {
-        let (environment, timeout) = (environment.merging(variables) { $1 }, timeout ?? timeouts.other)
+        let (environment, timeout) = (lab.environment.adding(environment).adding(variables), timeout ?? timeouts.other)
         return try await OutputLimit(bytes: WriteLog.maxOutput).run({ _, _ in }) { [lab] in
             try await lab.fleet.runOnHost(
                 "set -e -o pipefail; \(command)", directory: .currentDirectory(), environment: environment, input: nil,

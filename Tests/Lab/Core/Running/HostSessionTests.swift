@@ -51,11 +51,27 @@ import Testing
         #expect(text(result) == "a b\n/usr\n")
     }
 
-    @Test func `the session starts without DOCKER_HOST`() async throws {
+    @Test func `no step sees the engine of the user, also after an unset`() async throws {
         setenv("DOCKER_HOST", "tcp://203.0.113.1:2376", 1)
         defer { unsetenv("DOCKER_HOST") }
-        let results = try await outputs(["echo \"[${DOCKER_HOST-none}]\"", "echo \"[${LAB_COMMAND-none}${LAB_STATE-none}]\""])
-        #expect(results.map(text) == ["[none]\n", "[nonenone]\n"])
+        let show = "echo \"$DOCKER_HOST $DOCKER_CONTEXT [${LAB_COMMAND-}${LAB_STATE-}]\""
+        let results = try await outputs([show, "unset DOCKER_HOST DOCKER_CONTEXT", show])
+        let expected = "unix:///nonexistent/eval-lab-env-first.sock eval-lab-env-first []\n"
+        #expect(results.map(text) == [expected, "", expected])
+    }
+
+    @Test func `the saved session has neither the user's variables nor copies of their secrets`() async throws {
+        setenv("SESSION_TEST_TOKEN", "s3cr3t-\"$value", 1)
+        setenv("SESSION_TEST_COLOUR", "turquoise", 1)
+        let first = try HostSession(directory: URL(filePath: "/tmp"))
+        _ = try await first.run("header=\"Bearer $SESSION_TEST_TOKEN\"", with: FakeFleet(), input: nil, timeout: .seconds(20)) {
+            _, _ in
+        }
+        let saved = try #require(first.content)
+        #expect(!saved.contains("s3cr3t") && !saved.contains("turquoise"))
+        let second = try HostSession(directory: URL(filePath: "/tmp"), content: saved)
+        let result = try await second.run("echo \"$header\"", with: FakeFleet(), input: nil, timeout: .seconds(20)) { _, _ in }
+        #expect(result.text == "Bearer s3cr3t-\"$value\n")
     }
 
     /// The variables that curl and Python read first, and those of Docker.
@@ -67,7 +83,7 @@ import Testing
     ])
     func `host steps reach the machines without a proxy`(own: [String: String], expected: String) async throws {
         let session = try HostSession(
-            directory: URL(filePath: "/tmp"), environment: ["no_proxy": "", "NO_PROXY": ""].merging(own) { $1 })
+            directory: URL(filePath: "/tmp"), environment: LabEnvironment().adding(["no_proxy": "", "NO_PROXY": ""]).adding(own))
         let fleet = FakeFleet(machines: ["a"])
         func exceptions() async throws -> String {
             try await session.run(Self.printExceptions, with: fleet, input: nil, timeout: .seconds(20), output: { _, _ in }).text

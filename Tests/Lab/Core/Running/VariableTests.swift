@@ -44,7 +44,7 @@ import Testing
         let command = VariableText(source).command(isConstant: { $0 == "constant" }) {
             $0 == "constant" ? "echo one; echo" : value
         }
-        return try await FakeFleet.bash(command, URL(filePath: "/tmp"), [:], nil).text
+        return try await FakeFleet.bash(command, URL(filePath: "/tmp"), .init(), nil).text
     }
 
     @Test func `a captured value is never shell code`() async throws {
@@ -124,7 +124,7 @@ import Testing
         let script = values.map { value in
             VariableText("printf '%s\\0' \"${x}\"\n").command(isConstant: { _ in false }) { _ in value }
         }
-        let output = try await FakeFleet.bash(script.joined(), URL(filePath: "/tmp"), [:], nil).text
+        let output = try await FakeFleet.bash(script.joined(), URL(filePath: "/tmp"), .init(), nil).text
         #expect(output == values.map { $0 + "\0" }.joined())
     }
 

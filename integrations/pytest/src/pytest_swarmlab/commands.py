@@ -8,6 +8,8 @@ import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from .environment import of_user
+
 MAX_OUTPUT = 32 << 20
 """Bytes that a command may print."""
 
@@ -54,7 +56,7 @@ def capture(command: Sequence[str], title: str, timeout: float, environment: Map
 def run(*command: str, timeout: float = 900, variables: Mapping[str, str] | None = None) -> str:
     """Runs a program and returns its standard output."""
     # Each swarm is an instance of its own, and the variable would hide them from `lab ls`.
-    done = capture(command, shlex.join(command), timeout, {**os.environ, **(variables or {}), "LAB_INSTANCE": ""})
+    done = capture(command, shlex.join(command), timeout, {**of_user(), **(variables or {}), "LAB_INSTANCE": ""})
     if done.status != 0:
         raise CommandFailed(f"{shlex.join(command)} ended with {done.status}:\n{done.output[-4000:]}")
     return done.stdout

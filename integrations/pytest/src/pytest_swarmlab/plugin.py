@@ -136,6 +136,7 @@ def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
 def swarm(request: pytest.FixtureRequest, swarmlab_pool: Pool) -> Iterator[Swarm]:
     """A Docker Swarm of real machines."""
     from .commands import CommandFailed
+    from .environment import applied
 
     try:
         swarm = swarmlab_pool.take()
@@ -144,7 +145,8 @@ def swarm(request: pytest.FixtureRequest, swarmlab_pool: Pool) -> Iterator[Swarm
             request.session.shouldfail = "the lab does not come up"
         raise pytest.fail.Exception(str(error), pytrace=False) from None
     request.config.stash[current] = swarm
-    yield swarm
+    with applied(swarm.environment_changes):
+        yield swarm
     del request.config.stash[current]
     record_differences(request.config, swarm)
     if request.config.stash.get(kept, None) is swarm:

@@ -6,6 +6,8 @@ from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
+from .environment import of_user
+
 
 @cache
 def _lock_file(store: str) -> int:
@@ -15,7 +17,7 @@ def _lock_file(store: str) -> int:
 
 
 def _store() -> str:
-    return os.environ.get("MACHINE_STORAGE_PATH") or str(Path.home() / ".docker/machine")
+    return of_user().get("MACHINE_STORAGE_PATH") or str(Path.home() / ".docker/machine")
 
 
 def announce() -> None:

@@ -12,6 +12,7 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
 
+from . import environment
 from .commands import CommandFailed, run
 from .folders import Folder
 from .machine import Machine
@@ -91,6 +92,12 @@ class Swarm:
         self.ssh_options += ["-o", f"ControlPath={self._folder.name}/%h"]
         # A machine that restarts, or that a test cuts off, does not close its connection.
         self.ssh_options += ["-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=6", "-o", "ConnectionAttempts=1"]
+
+    @property
+    def environment_changes(self) -> environment.Changes:
+        """The variables with which `docker` and `lab` on this computer reach this swarm, and no other."""
+        changes: environment.Changes = json.loads(self.lab("env", "--for-tests"))
+        return changes
 
     def load(self, image: str) -> None:
         """Makes an image of the local Docker or Podman available to the machines of this swarm."""
@@ -255,7 +262,7 @@ class Swarm:
             reason = "light machines keep unsynced data in a power failure: run this test on virtual machines"
             return reason if is_light and self.power_failures > earlier else None
 
-        return Writes(write, read, every, timeout, doubt)
+        return Writes(write, read, every, timeout, doubt, environment.changed(self.environment_changes))
 
     def partition(self, one: Machines, other: Machines, within: float = 600, *, one_way: bool = False) -> AbstractContextManager[None]:
         """Cuts the connections between two groups of machines. With `one_way`, only packets from `one` to `other` are lost."""

@@ -3,7 +3,7 @@
 import re
 import threading
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from types import TracebackType
 from typing import Self
@@ -31,8 +31,15 @@ class Writes:
     """
 
     def __init__(
-        self, write: Write, read: Read, every: float = 0.05, timeout: float = TIMEOUT, doubt: Callable[[], str | None] = lambda: None
+        self,
+        write: Write,
+        read: Read,
+        every: float = 0.05,
+        timeout: float = TIMEOUT,
+        doubt: Callable[[], str | None] = lambda: None,
+        environment: Mapping[str, str] | None = None,
     ) -> None:
+        self._environment = environment
         self.acknowledged: list[int] = []
         #: The acknowledged numbers that were missing after the block.
         self.lost: list[int] = []
@@ -79,7 +86,8 @@ class Writes:
         while not self._is_over.wait(self._every):
             number += 1
             try:
-                result = _shell(f"export N={number}; {self._write}", WRITE_TIMEOUT) if isinstance(self._write, str) else self._write(number)
+                write = self._write
+                result = self._shell(f"export N={number}; {write}", WRITE_TIMEOUT) if isinstance(write, str) else write(number)
             except Exception as error:  # noqa: BLE001 - a write that has failed may be stored or not
                 self._last_failure = str(error)
                 continue
@@ -92,7 +100,7 @@ class Writes:
         end = time.monotonic() + self._timeout
         while True:
             try:
-                result = _shell(self._read, self._timeout) if isinstance(self._read, str) else self._read()
+                result = self._shell(self._read, self._timeout) if isinstance(self._read, str) else self._read()
                 parts = [result] if isinstance(result, str | bytes) else list(result)
             except Exception as error:  # the store may still be starting
                 if time.monotonic() > end:
@@ -102,9 +110,8 @@ class Writes:
             texts = (part.decode(errors="replace") if isinstance(part, bytes) else str(part) for part in parts)
             return {int(word) for text in texts for word in re.findall(r"[0-9]{1,18}", text)}
 
-
-def _shell(command: str, timeout: float) -> str:
-    done = capture(["bash", "-e", "-o", "pipefail", "-c", command], f"`{command}`", timeout)
-    if done.status != 0:
-        raise CommandFailed(f"`{command}` ended with {done.status}: {done.output[-500:]}")
-    return done.stdout
+    def _shell(self, command: str, timeout: float) -> str:
+        done = capture(["bash", "-e", "-o", "pipefail", "-c", command], f"`{command}`", timeout, self._environment)
+        if done.status != 0:
+            raise CommandFailed(f"`{command}` ended with {done.status}: {done.output[-500:]}")
+        return done.stdout

@@ -1,0 +1,86 @@
+import Crypto
+import DockerAPI
+import Foundation
+import LabFile
+import MachineHost
+import MachineModel
+
+/// The edits of a lab file, and of the files that it names, that its existing machines cannot follow.
+public struct MachineChanges: Sendable {
+    private let lab: Workspace
+
+    public init(_ lab: Workspace) { self.lab = lab }
+
+    /// Returns a text that names the edits, and the command that applies them; nil if the machines match the file.
+    public func description() async throws -> String? {
+        guard let state = try lab.store.load(lab.name) else { return nil }
+        let (recorded, wanted) = (MachineSettingsRecord.stored(in: state, of: lab), MachineSettingsRecord.all(of: lab))
+        let lines = try await lab.machines().filter { $0.state != nil }.compactMap { machine -> String? in
+            guard let former = recorded[machine.name] else { return nil }
+            guard let present = wanted[machine.name] else { return "\(machine.name): it is no longer in the file" }
+            var keys = former.filter { key, value in present[key] != value }.map(\.key).sorted()
+            if let subnet = machine.subnet, lab.topology.network.map({ $0.description != subnet }) == true {
+                keys.append("network")
+            }
+            return keys.isEmpty ? nil : "\(machine.name): \(keys.joined(separator: ", "))"
+        }
+        guard !lines.isEmpty else { return nil }
+        return """
+            the file of lab "\(lab.name)" has changed in ways that its machines cannot follow:
+            \(lines.map { "  \($0)" }.joined(separator: "\n"))
+            Undo that, or replace all machines, which also removes their volumes and checkpoints: \(lab.command("up --recreate"))
+            """
+    }
+
+    /// - Throws: ``LabError`` with the ``description()``.
+    func refuse() async throws {
+        if let description = try await description() { throw LabError(description) }
+    }
+}
+
+/// Describes the settings that a machine gets only at its creation, by their keys in the lab file. Values are digests, because they may
+/// be long or secret. A key that a record lacks is not compared.
+enum MachineSettingsRecord {
+    /// Returns the settings that the lab file has now, by machine.
+    static func all(of lab: Workspace) -> [String: [String: String]] {
+        // Most machines share their provisioning, whose files may be large.
+        var known: [(customization: Customization, digest: String)] = []
+        return lab.topology.machines.reduce(into: [:]) { records, machine in
+            let request = lab.request(for: machine)
+            let provision =
+                known.first { $0.customization == request.customization }?.digest ?? (try? request.customization.digest())
+            known.append((request.customization, provision ?? ""))
+            records[machine.name] = settings(of: machine, request, provision: provision ?? "")
+        }
+    }
+
+    /// Returns the settings of the existing machines. For those of a former release, they follow from the stored text of the file.
+    static func stored(in state: LabState, of lab: Workspace) -> [String: [String: String]] {
+        if let recorded = state.machineSettings { return recorded }
+        guard let topology = TopologyReader.read(state.source).topology,
+            let former = try? Workspace(
+                .init(topology: topology, file: lab.file, source: state.source, warnings: []), fleet: lab.fleet, store: lab.store)
+        else { return [:] }
+        return all(of: former)
+    }
+
+    private static func settings(of machine: TopologyMachine, _ request: CreateRequest, provision: String) -> [String: String] {
+        let (engine, version) = (machine.request.engine, request.customization.engine)
+        var values: [String: [String]] = [
+            "memory": ["\(request.memoryMiB)"], "cpus": ["\(request.cpus)"], "disk": ["\(request.diskMB)"],
+            "disks": request.disksMB.map(String.init), "driver": [request.driverName], "ip": [machine.request.address ?? ""],
+            "networks": request.cards.map { "\($0.subnetText) \($0.mtu) \($0.address ?? "")" },
+            "folders": request.folders.map(\.description), "provision": [provision], "standIns": [request.imageOrder.rawValue],
+            "engine.labels": engine.labels, "engine.options": engine.arbitraryFlags, "engine.env": engine.environment,
+            "engine.insecureRegistries": engine.insecureRegistries, "engine.registryMirrors": engine.registryMirrors,
+            "engine.installURL": [engine.installURL],
+            "engine.version": [version?.path.map(FileDigests.fingerprint) ?? version?.argument ?? ""],
+            "system": [request.system?.path.map(FileDigests.fingerprint) ?? ""],
+            "userData": [(try? request.userData?.content())?.base64EncodedString() ?? ""],
+        ]
+        // `lab up` adds nodes and labels to the swarm, but takes none away, because it cannot tell them from the user's own.
+        if machine.role != .none { values["role"] = [] }
+        for label in machine.labels.keys { values["labels.\(label)"] = [] }
+        return values.mapValues { SHA256.hash(data: Data($0.joined(separator: "\0").utf8)).prefix(8).hexadecimal }
+    }
+}

@@ -1,0 +1,66 @@
+import Foundation
+import LabCompose
+import LabFile
+import MachineModel
+
+/// Finds the files and folders of this computer that a lab file names. Some may not exist.
+public struct NamedFiles: Sendable {
+    private let topology: Topology
+    private let file: URL
+
+    private var folder: URL { file.deletingLastPathComponent() }
+
+    public init(of topology: Topology, file: URL) {
+        self.topology = topology
+        self.file = file
+    }
+
+    /// The lab file, and everything that its machines, steps and texts need.
+    public var all: [URL] {
+        let ofSteps = topology.steps.flatMap { ofStack(in: $0) + ofCommands(in: $0) }
+        let ofWrites =
+            topology.writes.map { $0.place == .host ? Self.inCommand("\($0.write) \($0.read)", folder: folder) : [] } ?? []
+        let archives = topology.images.map(folder.resolving).filter(\.isFile)
+        return [file] + ofMachines + ofSteps + ofWrites + archives + LessonFolder(file).pictureFiles(of: topology)
+    }
+
+    /// The shared folders, provisioning, engines, systems and user data of the machines.
+    var ofMachines: [URL] {
+        topology.machines.map(\.request).flatMap { request -> [URL] in
+            var paths = (request.folders + request.customization.files).map(\.host) + request.customization.scriptPaths
+            paths += [request.customization.engine?.path, request.system?.path].compactMap(\.self)
+            if case .file(let path) = request.userData { paths.append(path) }
+            return paths.map(folder.resolving)
+        }
+    }
+
+    /// Returns the Compose files that a step deploys, with the files that they name.
+    func ofStack(in step: Step) -> [URL] {
+        guard case .deploy(let files, _) = step.action else { return [] }
+        return Self.ofStack(files.map(folder.resolving))
+    }
+
+    /// Returns the files that a step names in its commands on the host, and the engine that it installs.
+    func ofCommands(in step: Step) -> [URL] {
+        if case .upgrade(let upgrade) = step.action { return upgrade.engine.path.map { [folder.resolving($0)] } ?? [] }
+        return step.hostCommands.flatMap { command in
+            Self.inCommand(VariableText(command).filled { topology.variables[$0] ?? "" }, folder: folder)
+        }
+    }
+
+    /// Returns Compose files with the files that they name. If they cannot be read, only those are known that are always needed.
+    public static func ofStack(_ files: [URL]) -> [URL] {
+        guard let first = files.first else { return [] }
+        let stack = try? Stack(files, environment: ProcessInfo.processInfo.environment)
+        return files + (stack?.sources ?? [first.deletingLastPathComponent().appending(path: ".env")])
+    }
+
+    /// Returns the existing files whose relative paths are words of a command. A folder needs a slash, because `docker` may be both.
+    public static func inCommand(_ command: String, folder: URL) -> [URL] {
+        command.split { $0.isWhitespace || ";|&<>()'\"`=:,@".contains($0) }.compactMap { word in
+            guard !word.hasPrefix("/"), !word.hasPrefix("~"), word.contains(where: { !"./".contains($0) }) else { return nil }
+            let file = folder.resolving(String(word))
+            return file.isFile || word.contains("/") && FileManager.default.fileExists(atPath: file.path) ? file : nil
+        }
+    }
+}

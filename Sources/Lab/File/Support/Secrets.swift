@@ -1,0 +1,100 @@
+import Foundation
+
+/// The tokens and passwords among some variables, which must not be written to reports or saved states.
+///
+/// A variable is secret if its name says so, as `DB_PASSWORD` and `CI_JOB_TOKEN` do. The password in a URL is secret in any variable.
+public struct Secrets: Sendable {
+    /// The names of the variables, by their values.
+    private var names: [String: String] = [:]
+
+    /// Shorter values would match ordinary words and numbers.
+    private static let shortestValue = 5
+    private static let secretParts = ["TOKEN", "SECRET", "PASSWORD", "PASSWD", "PASSPHRASE", "CREDENTIAL", "APIKEY", "BEARER"]
+    private static let secretEndings: Set<Substring> = ["KEY", "PASS", "PW", "PWD", "AUTH", "PAT", "JWT"]
+    /// Variables with these endings say where a secret is, or how it is used.
+    private static let publicEndings: Set<Substring> = ["FILE", "PATH", "DIR", "NAME", "URL", "TYPE", "METHOD", "TTL"]
+
+    public init(among variables: [String: String] = [:]) { add(among: variables) }
+
+    /// The secrets in this program's environment.
+    public static var ofThisProcess: Secrets { Secrets(among: ProcessInfo.processInfo.environment) }
+
+    public static func isSecret(name: String) -> Bool {
+        let name = name.uppercased()
+        guard name != "PWD", let ending = name.split(whereSeparator: "_-.".contains).last, !publicEndings.contains(ending) else {
+            return false
+        }
+        return secretEndings.contains(ending) || secretParts.contains { name.contains($0) }
+    }
+
+    public mutating func add(among variables: [String: String]) {
+        for (name, value) in variables.sorted(by: { $0.key < $1.key }) {
+            if Self.isSecret(name: name) {
+                add(value, named: name)
+            } else if value.utf8.contains(UInt8(ascii: "@")), let login = value.firstMatch(of: #/:\/\/[^\/\s:@]*:([^\/\s]+)@/#) {
+                add(String(login.1), named: "\(name).password")
+            }
+        }
+    }
+
+    /// Adds a value that is secret whatever its name.
+    public mutating func add(_ value: String, named name: String) {
+        let value = value.trimmingCharacters(in: .whitespacesAndNewlines)
+        guard value.count >= Self.shortestValue, names[value] == nil else { return }
+        names[value] = name
+    }
+
+    public mutating func add(_ other: Secrets) { names.merge(other.names) { first, _ in first } }
+
+    /// Forgets the values that are part of names which a report has to show, such as the password `postgres` beside that image.
+    public mutating func remove(containedIn publicNames: [String]) {
+        names = names.filter { value, _ in !publicNames.contains { $0.contains(value) } }
+    }
+
+    /// Replaces each secret by the name of its variable, as in `${DB_PASSWORD}`. It also finds those that a format has escaped.
+    public func masking(_ text: String) -> String {
+        replacing(in: text, forms: Self.escapedForms) { "${\($0)}" }
+    }
+
+    /// Replaces each secret by a reference, from which ``restoring(_:isShell:)`` gets it back.
+    ///
+    /// - Parameter isShell: true if values are in the double quotes of a shell.
+    public func withholding(_ text: String, isShell: Bool = false) -> String {
+        replacing(in: text, forms: { [isShell ? Self.inDoubleQuotes($0) : $0] }, by: Self.reference)
+    }
+
+    /// Replaces the references of ``withholding(_:isShell:)`` by the present values. Those of unknown variables stay.
+    public func restoring(_ text: String, isShell: Bool = false) -> String {
+        names.reduce(text) { text, secret in
+            text.replacingOccurrences(
+                of: Self.reference(secret.value), with: isShell ? Self.inDoubleQuotes(secret.key) : secret.key)
+        }
+    }
+
+    private func replacing(in text: String, forms: (String) -> [String], by replacement: (String) -> String) -> String {
+        var result = text
+        // A secret may contain another one.
+        for (value, name) in names.sorted(by: { $0.key.count > $1.key.count }) {
+            for form in forms(value) where Data(result.utf8).range(of: Data(form.utf8)) != nil {
+                result = result.replacingOccurrences(of: form, with: replacement(name), options: .literal)
+            }
+        }
+        return result
+    }
+
+    private static func reference(_ name: String) -> String { "<withheld \(name)>" }
+
+    private static func inDoubleQuotes(_ value: String) -> String {
+        value.map { "\\\"$`".contains($0) ? "\\\($0)" : String($0) }.joined()
+    }
+
+    /// Returns a value as it is, and as it appears in shells, JSON and URLs.
+    private static func escapedForms(of value: String) -> [String] {
+        let unreserved = CharacterSet.alphanumerics.union(CharacterSet(charactersIn: "-._~"))
+        let json = value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n")
+        let forms: Set = [
+            value, inDoubleQuotes(value), json, value.addingPercentEncoding(withAllowedCharacters: unreserved) ?? value,
+        ]
+        return forms.sorted { $0.count > $1.count }
+    }
+}

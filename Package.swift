@@ -89,9 +89,9 @@ let package = Package(
             name: "MachineCore",
             dependencies: [
                 "MachineRegistry", "MachineFolders", "MachineHost", "MachineModel", "Migration", "Libvirt", "DockerAPI",
-                "DockerAPIClient", "IPAddresses", "Processes", "GoFlags", "GoTemplate",
+                "DockerAPIClient", "IPAddresses", "NameService", "Processes", "GoFlags", "GoTemplate",
                 .product(name: "X509", package: "swift-certificates"), .product(name: "CryptoExtras", package: "swift-crypto"),
-            ] + crypto + nio,
+            ] + crypto + nio + logging,
             path: "Sources/Machine/Core", resources: scripts, swiftSettings: settings),
         // The machines' mirror of Docker Hub, with loaded images and stand-ins.
         .target(
@@ -237,10 +237,6 @@ let package = Package(
         .systemLibrary(name: "CMount", path: "Sources/Swarmd/CMount"),
         .systemLibrary(name: "CSystemCalls", path: "Sources/Swarmd/CSystemCalls"),
         .target(
-            name: "NameService", dependencies: ["SwarmModel", "IPAddresses"] + nio + logging,
-            path: "Sources/Swarmd/Network/NameService",
-            swiftSettings: settings),
-        .target(
             name: "Netlink", dependencies: ["CNetlink", "SwarmModel", "IPAddresses"], path: "Sources/Swarmd/Network/Netlink",
             swiftSettings: settings),
         .systemLibrary(name: "CNetlink", path: "Sources/Swarmd/Network/CNetlink"),
@@ -320,6 +316,10 @@ let package = Package(
         .target(name: "GoTemplate", path: "Sources/Shared/GoTemplate", swiftSettings: settings),
         // The flag syntax of docker-machine and classic Swarm.
         .target(name: "GoFlags", dependencies: ["GoTemplate"], path: "Sources/Shared/GoFlags", swiftSettings: settings),
+        // A DNS server, for containers and for closed networks.
+        .target(
+            name: "NameService", dependencies: ["IPAddresses"] + nio + logging, path: "Sources/Shared/NameService",
+            swiftSettings: settings),
         .target(name: "IPAddresses", path: "Sources/Shared/IPAddresses", swiftSettings: settings),
         .target(name: "SwarmlabVersion", path: "Sources/Shared/Version", swiftSettings: settings),
 
@@ -415,9 +415,6 @@ let package = Package(
             ] + nio + logging + recordedLogs,
             path: "Tests/Swarmd/Agent", swiftSettings: settings),
         .testTarget(
-            name: "NameServiceTests", dependencies: ["SeededRandom", "NameService", "IPAddresses", "SwarmModel"] + nio,
-            path: "Tests/Swarmd/Network/NameService", swiftSettings: settings),
-        .testTarget(
             name: "NetlinkTests",
             dependencies: [
                 "TestRequirements", "NetworkNamespaces", "SeededRandom", "CNetlink", "Netlink", "SwarmModel", "IPAddresses",
@@ -451,6 +448,9 @@ let package = Package(
             path: "Tests/Classic/Discovery",
             exclude: ["Recorded"], swiftSettings: settings),
 
+        .testTarget(
+            name: "NameServiceTests", dependencies: ["SeededRandom", "NameService", "IPAddresses"] + nio,
+            path: "Tests/Shared/NameService", swiftSettings: settings),
         .testTarget(name: "GoFlagsTests", dependencies: ["GoFlags"], path: "Tests/Shared/GoFlags", swiftSettings: settings),
         .testTarget(
             name: "ProcessesTests", dependencies: ["Processes"], path: "Tests/Shared/Processes", swiftSettings: settings),
@@ -479,7 +479,8 @@ let package = Package(
         .target(name: "MemoryStore", dependencies: ["SwarmStore"], path: "Tests/Support/MemoryStore", swiftSettings: settings),
         // Machines and swarms in memory.
         .target(
-            name: "LabFakes", dependencies: ["LabCore", "LabFile", "MachineRegistry", "MachineModel", "DockerAPI", "Processes"],
+            name: "LabFakes",
+            dependencies: ["LabCore", "LabFile", "MachineRegistry", "MachineHost", "MachineModel", "DockerAPI", "Processes"],
             path: "Tests/Support/LabFakes",
             swiftSettings: settings),
         .target(

@@ -12,8 +12,8 @@ Requires: qemu-system-aarch64-core
 %else
 Requires: qemu-system-x86-core
 %endif
-Requires: qemu-img, dnsmasq, e2fsprogs, xorriso, openssh-clients, curl, tmux
-Recommends: swarmlab-images, libvirt-client, libvirt-daemon-lxc, skopeo, zstd
+Requires: qemu-img, dnsmasq, e2fsprogs, xorriso, openssh-clients, curl, tmux, nftables, libvirt-daemon-lxc
+Recommends: swarmlab-images, libvirt-client, skopeo, zstd
 
 %description
 machine is a replacement for docker-machine: it creates virtual machines with a Docker Engine in seconds. lab creates whole clusters and

@@ -5,6 +5,7 @@ import hashlib
 import io
 import json
 import platform
+import ssl
 import tarfile
 import threading
 import time
@@ -17,9 +18,15 @@ OCI = "application/vnd.oci.image."
 
 
 class DockerHub(ThreadingHTTPServer):
-    def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), Handler)
-        self.url = f"http://127.0.0.1:{self.server_port}"
+    def __init__(self, address: tuple[str, int] = ("127.0.0.1", 0), tls: ssl.SSLContext | None = None) -> None:
+        super().__init__(address, Handler)
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
+        self.url = f"{'https' if tls else 'http'}://{address[0]}:{self.server_port}"
+        #: Another host that has the layers; empty if the registry sends them itself.
+        self.storage = "" if tls else f"http://localhost:{self.server_port}"
+        #: The repositories that need a login.
+        self.private: set[str] = set()
         self.tags: dict[str, str] = {}
         self.files: dict[str, bytes] = {}
         self.downloads: Counter[str] = Counter()
@@ -101,10 +108,10 @@ class Handler(BaseHTTPRequestHandler):
         time.sleep(hub.delay if digest != reference else 0)
         if hub.is_limited or (hub.limits_pulls and kind == "manifests" and b'"layers"' in hub.files.get(digest, b"")):
             return self.reply(429)
-        if digest not in hub.files:
+        if digest not in hub.files or (repository in hub.private and authorization == "Bearer of-"):
             return self.reply(401, headers=challenge)
-        if kind == "blobs":
-            return self.reply(307, headers={"Location": f"http://localhost:{hub.server_port}/layers/{digest}"})
+        if kind == "blobs" and hub.storage:
+            return self.reply(307, headers={"Location": f"{hub.storage}/layers/{digest}"})
         return self.send_file(digest)
 
     def send_file(self, digest: str) -> None:

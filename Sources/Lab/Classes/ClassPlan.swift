@@ -1,5 +1,6 @@
 import Foundation
 import LabFile
+import MachineModel
 
 /// A class as its trainer planned it: who has which key, and a lab on which host. It is stored on the trainer's computer, in
 /// `<store>/classes/NAME.json`.
@@ -48,6 +49,8 @@ public struct ClassPlan: Codable, Sendable, Equatable {
     /// PEM files on each host.
     public var certificate: String?
     public var certificateKey: String?
+    /// The value of `--allow`.
+    public var allowed: [Allowance]?
     public var hosts: [Host] = []
     /// True while hosts remove their labs. A host that did not answer then still has some.
     public var isEnding = false
@@ -117,6 +120,7 @@ public struct ClassPlan: Codable, Sendable, Equatable {
                 }
             ) { first, _ in first })
         roster.exam = host.exam
+        roster.allowed = allowed
         return roster
     }
 }

@@ -1,6 +1,7 @@
 import Foundation
 import LabCore
 import LabFile
+import MachineHost
 import MachineModel
 import MachineRegistry
 
@@ -70,7 +71,14 @@ struct StudentFleet: Fleet {
     var hostVariables: [String: String] { fleet.hostVariables }
     func standInNotice(for order: ImageOrder) async -> String? { await fleet.standInNotice(for: order) }
     func standInNotice(about machines: [String]) -> String? { fleet.standInNotice(about: machines) }
-    func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws {
+    func close(network: String, of members: [String], with policy: NetworkPolicy) async throws {
+        try await fleet.close(network: network, of: members, with: policy)
+    }
+    func open(network: String) async throws { try await fleet.open(network: network) }
+    func refusals(in network: String, since: Date) async throws -> Set<Refusal> {
+        try await fleet.refusals(in: network, since: since)
+    }
+    func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String? {
         try await fleet.prefetch(image, for: lab, order: order)
     }
     func reviveFolders(of name: String) async throws -> Bool { try await fleet.reviveFolders(of: name) }

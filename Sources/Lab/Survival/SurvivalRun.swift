@@ -56,6 +56,9 @@ package struct SurvivalRun: Sendable {
         try await all.removeAbandoned(stack.name)
         let before = try await HostReport.ofThisComputer()
         try await withSwarms(0..<1) { first in
+            for release in [stack] + [options.former?.stack].compactMap(\.self) {
+                try await first[0].lab.checkFileServers(of: release)
+            }
             let status = try await first[0].deploy(for: nil).status
             guard status.isComplete else { return try await refused(status, first[0].lab) }
             var surveyor = Surveyor(of: first[0].lab, services: ServiceOutline.all(in: stack), status: status, options: options)
@@ -74,6 +77,8 @@ package struct SurvivalRun: Sendable {
             var report = SurvivalReport(
                 stack: stack, files: files, layout: layout, survey: survey, plan: plan, topology: first[0].lab.topology,
                 options: options, started: start)
+            report.allowed = labs.allowed
+            report.refusals = await Refusals(of: first[0].lab, since: start)
             try await withSwarms(1..<count) { others in
                 if !others.isEmpty { labs.events(.note("Creating \(others.count.counted("further swarm"))")) }
                 // Creating machines would slow the first trials down.
@@ -96,6 +101,7 @@ package struct SurvivalRun: Sendable {
                     )
                 }
                 report.busyExperiments = pool.busyExperiments
+                for swarm in first + created { report.refusals.add(await Refusals(of: swarm.lab, since: start)) }
                 (report.isInterrupted, report.duration) = (Task.isCancelled, .seconds(Date().timeIntervalSince(start)))
                 try finished(report)
                 // Taking each lab down would remove its machines, too, but one lab after the other.

@@ -55,7 +55,10 @@ enum CommandTable {
         return [
             ("Lifecycle", lifecycle), ("Connection", connection), ("Information", information),
             ("Maintenance", [SetCommand.verb, UpgradeCommand.verb, ProvisionCommand.verb, RegenerateCertsCommand.verb]),
-            ("Host", [DoctorCommand.verb, ImageCommands.verb, RegistryCommands.verb, CompletionScript.verb]),
+            (
+                "Host",
+                [DoctorCommand.verb, ImageCommands.verb, RegistryCommands.verb, CompletionScript.verb, GuardCommand.verb.hidden]
+            ),
         ]
     }
 }

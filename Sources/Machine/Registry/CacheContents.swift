@@ -32,7 +32,7 @@ public struct CacheContents: Sendable {
     public var images: [Image] {
         tags.map { repository, tag in
             Image(
-                name: "\(repository.trimmingPrefix("library/")):\(tag)",
+                name: Self.name(of: repository, tag: tag),
                 bytes: parts(of: repository, tag: tag).reduce(0) { $0 + storage.file(of: $1).fileSize },
                 isComplete: storage.completeDigest(of: repository, tag: tag) != nil,
                 date: storage.date(of: repository, tag: tag) ?? Date())
@@ -47,8 +47,8 @@ public struct CacheContents: Sendable {
     /// - Throws: `MachineError.failed` if one is not in the cache. Nothing has changed then.
     public func remove(_ names: [String]) throws {
         let places = try Set(names.map(LoadedImage.tagged)).map { name in
-            let place = (repository: LoadedImage.repository(of: name), tag: LoadedImage.tag(of: name))
-            guard tags.contains(where: { $0 == place }) else {
+            let onHub = (repository: LoadedImage.repository(of: name), tag: LoadedImage.tag(of: name))
+            guard let place = tags.first(where: { $0 == onHub || Self.name(of: $0.repository, tag: $0.tag) == name }) else {
                 throw MachineError.failed(
                     "\(name.printable) is not in the cache: \"\(Program.name) registry ls\" lists its images")
             }
@@ -85,6 +85,10 @@ public struct CacheContents: Sendable {
             try storage.remove(digest)
         }
         for file in partialFiles where isOld(file) { try FileManager.default.removeItem(at: file) }
+    }
+
+    private static func name(of repository: String, tag: String) -> String {
+        "\(repository.trimmingPrefix("library/").trimmingPrefix(ForeignRegistry.mark)):\(tag)"
     }
 
     private var tags: [(repository: String, tag: String)] {

@@ -6,6 +6,8 @@ import MachineHost
 /// The registries of all networks share the files. Locks ensure that each is downloaded once, however many machines ask at the same time.
 package struct HubCache: Sendable {
     let store: MachineStore
+    /// Takes the place of Docker Hub.
+    var foreign: ForeignRegistry?
 
     package init(store: MachineStore) { self.store = store }
 
@@ -22,24 +24,40 @@ package struct HubCache: Sendable {
     /// - Throws: ``HubClient/Failure``.
     func digest(of repository: String, tag: String) async throws -> ContentDigest {
         let asked = Date()
-        let lock = try await lock("tag", ContentDigest(of: Data("\(repository):\(tag)".utf8)))
+        let place = place(of: repository)
+        let lock = try await lock("tag", ContentDigest(of: Data("\(place):\(tag)".utf8)))
         defer { withExtendedLifetime(lock) {} }
         // Another machine has asked in the meantime.
-        if let known = storage.digest(of: repository, tag: tag), let date = storage.date(of: repository, tag: tag), date >= asked,
+        if let known = storage.digest(of: place, tag: tag), let date = storage.date(of: place, tag: tag), date >= asked,
             date <= Date()
         {
             return known
         }
         let digest = try await upstream().send { try await $0.digest(of: repository, tag: tag) }
         let manifest = try await manifest(digest, of: repository)
-        if let complete = storage.completeDigest(of: repository, tag: tag), complete != digest {
-            try storage.setFormerTag(tag, of: repository, to: complete)
+        if let complete = storage.completeDigest(of: place, tag: tag), complete != digest {
+            try storage.setFormerTag(tag, of: place, to: complete)
             // Docker Hub's limit applies to this manifest. If it is reached, the machine gets the former image.
             if let own = manifest.ownPlatform?.contentDigest { try await fetch(.manifest, own, of: repository) }
         }
-        try storage.setTag(tag, of: repository, to: digest)
+        try storage.setTag(tag, of: place, to: digest)
         return digest
     }
+
+    /// Returns the manifest of a tag, or while the registry cannot be reached, that of the complete image in the cache.
+    ///
+    /// - Throws: ``HubClient/Failure``.
+    func lastDigest(of repository: String, tag: String) async throws -> ContentDigest {
+        do { return try await digest(of: repository, tag: tag) } catch HubClient.Failure.unreachable(let reason, let outage) {
+            var anonymous = self
+            anonymous.foreign?.login = nil
+            let known = [self, anonymous].compactMap { storage.completeDigest(of: $0.place(of: repository), tag: tag) }
+            guard let digest = known.first else { throw HubClient.Failure.unreachable(reason, outage) }
+            return digest
+        }
+    }
+
+    private func place(of repository: String) -> String { (foreign?.prefix ?? "") + repository }
 
     /// Downloads a manifest or a layer unless it is there. Continues a download that broke off, now or earlier.
     ///
@@ -109,7 +127,7 @@ package struct HubCache: Sendable {
     }
 
     func describe(_ failure: HubClient.Failure) -> String {
-        "\((try? RegistrySettings(store: store))?.title ?? "Docker Hub") \(failure)"
+        "\(foreign?.name ?? (try? RegistrySettings(store: store))?.title ?? "Docker Hub") \(failure)"
     }
 
     /// Notices when a silent upstream is back. Runs until the task is cancelled.
@@ -120,7 +138,10 @@ package struct HubCache: Sendable {
         }
     }
 
-    private func upstream() throws -> Upstream { Upstream(settings: try RegistrySettings(store: store), folder: work) }
+    private func upstream() throws -> Upstream {
+        guard let foreign else { return Upstream(settings: try RegistrySettings(store: store), folder: work) }
+        return Upstream(settings: foreign.settings, folder: work.appending(path: "registries/\(foreign.name)"))
+    }
 
     private func manifest(_ digest: ContentDigest, of repository: String) async throws -> ImageManifest {
         try await fetch(.manifest, digest, of: repository)

@@ -95,7 +95,7 @@ struct HubClient: Sendable {
     }
 
     private func request(_ path: String) -> Request {
-        Request(url: "\(settings.upstream)/v2/\(path)", connectTimeout: connectTimeout)
+        Request(url: "\(settings.upstream)/v2/\(path)", connectTimeout: connectTimeout, authority: settings.authority)
     }
 
     // MARK: - Authorization
@@ -110,8 +110,8 @@ struct HubClient: Sendable {
 
     private var loginFailure: Failure {
         .refused(
-            settings.login.map { "refuses the login of \($0.user): \"\(Program.name) registry login\" sets another one" }
-                ?? "wants a login: \"\(Program.name) registry login\" sets one")
+            settings.login.map { "refuses the login of \($0.user): \"\(settings.loginCommand)\" sets another one" }
+                ?? "wants a login: \"\(settings.loginCommand)\" sets one")
     }
 
     /// - Parameter needsLogin: false continues without a login that is refused. Public images need none, and access tokens expire.
@@ -149,7 +149,7 @@ struct HubClient: Sendable {
             realm.scheme == "https" || settings.upstream.hasPrefix("http:")
         else { throw Failure.refused("names no safe address for logins") }
         realm.queryItems = (realm.queryItems ?? []) + parameters.filter { ["service", "scope"].contains($0.name) }
-        var request = Request(url: realm.string ?? "", connectTimeout: connectTimeout)
+        var request = Request(url: realm.string ?? "", connectTimeout: connectTimeout, authority: settings.authority)
         request.authorization = basic
         let response = try await request.send()
         do { try response.check() } catch Failure.missing where basic != nil { throw loginFailure }
@@ -184,6 +184,7 @@ struct HubClient: Sendable {
     private struct Request {
         var url: String
         var connectTimeout: Int
+        var authority: String?
         /// curl's options, without dashes.
         var options: [(String, String?)] = [("max-filesize", "1000000")]
         /// False for a transfer that may take any time.
@@ -195,6 +196,7 @@ struct HubClient: Sendable {
             var all = options + [("url", url), ("connect-timeout", "\(connectTimeout)"), ("proto", "=http,https")]
             // Engines wait 30 seconds for the answer, too.
             if isBrief { all.append(("max-time", "\(max(25, connectTimeout + 5))")) }
+            if let authority { all.append(("cacert", authority)) }
             if let authorization { all.append(("header", "Authorization: \(authorization)")) }
             if let host = URL(string: url)?.host(), host == "localhost" || host.hasPrefix("127.") {
                 all.append(("noproxy", host))

@@ -5,30 +5,62 @@ import MachineModel
 public struct ImagePrefetch: Sendable {
     private let sources: ImageSources
     private let order: ImageOrder
+    private let logins: DockerLogins
 
     /// - Parameter owner: that of the machines' ``PrivateImages``.
-    public init(store: MachineStore, owner: String, order: ImageOrder) throws {
+    public init(store: MachineStore, owner: String, order: ImageOrder, logins: DockerLogins) throws {
         _ = try RegistrySettings.current(store: store)
         sources = ImageSources(store: store, standInDigests: try ImageCache(store: store).serveStandIns()) { _ in }.forOwner(
             owner)
         self.order = order
+        self.logins = logins
+    }
+
+    /// The reason why an image is not in the cache.
+    public struct Failure: Error, CustomStringConvertible {
+        public let description: String
+        /// True if Docker Hub cannot be reached, so that a stand-in may take the image's place.
+        public var isHubUnreachable = false
     }
 
     /// Returns when all files of an image are on this computer.
     ///
-    /// - Throws: `MachineError.failed` with the reason why they are not.
-    public func fetch(_ image: String) async throws {
-        if let registry = LoadedImage.registry(of: image) {
-            throw MachineError.failed("machines pull it from \(registry) themselves, so the cache cannot keep it")
-        }
+    /// - Returns: the name under which machines pull it from the mirror; nil if that is its own.
+    /// - Throws: ``Failure``.
+    public func fetch(_ image: String) async throws -> String? {
         let parts = image.split(separator: "@", maxSplits: 1).map(String.init)
-        let repository = LoadedImage.repository(of: parts.first ?? "")
-        let reference = parts.count == 2 ? parts[1] : LoadedImage.tag(of: image)
-        guard RegistryRequest("/v2/\(repository)/manifests/\(reference)") != nil else {
-            throw MachineError.failed("this is not the name of an image")
+        let name = parts.first ?? ""
+        let reference = parts.count == 2 ? parts[1] : LoadedImage.tag(of: name)
+        let host = ForeignRegistry.name(in: name)
+        let repository =
+            host == nil ? LoadedImage.repository(of: name) : String(name.drop { $0 != "/" }.dropFirst().prefix { $0 != ":" })
+        guard RegistryRequest("/v2/\(repository)/manifests/\(reference)") != nil,
+            var registry = ForeignRegistry(host ?? ForeignRegistry.dockerHub)
+        else { throw Failure(description: "this is not the name of an image") }
+        var hub = sources.forRegistry(host == nil ? nil : registry).hub
+        do {
+            do {
+                guard host == nil else { return try await fetch(repository, reference, from: hub, as: name) }
+                try await sources.keep(repository, reference: reference, order: order)
+                return nil
+            } catch let failure as HubClient.Failure {
+                // An image that needs no login is cached for all labs, and for classes.
+                registry.login = await logins.login(at: registry.name)
+                guard registry.login != nil, host != nil || failure == .missing else { throw failure }
+                hub.foreign = registry
+                return try await fetch(repository, reference, from: hub, as: name)
+            }
+        } catch let failure as HubClient.Failure {
+            var result = Failure(description: hub.describe(failure))
+            if case .unreachable = failure { result.isHubUnreachable = host == nil }
+            throw result
         }
-        do { try await sources.keep(repository, reference: reference, order: order) } catch let failure as HubClient.Failure {
-            throw MachineError.failed(sources.hub.describe(failure))
-        }
+    }
+
+    private func fetch(_ repository: String, _ reference: String, from hub: HubCache, as name: String) async throws -> String {
+        let digest =
+            if let pinned = ContentDigest(reference) { pinned } else { try await hub.lastDigest(of: repository, tag: reference) }
+        if !hub.storage.isComplete(digest) { try await hub.fetchImage(digest, of: repository) }
+        return LoadedImage(name: name, digest: digest.description).exactName
     }
 }

@@ -46,20 +46,8 @@ public struct ImageRegistry: Sendable {
         // Several users or stores can have machines in one network.
         if await isOurs(port: ImageOrder.standInsFirst.port) { return }
         try JSONEncoder().encode(configuration).writePrivately(to: configurationFile)
-        try await start(program)
-    }
-
-    private func start(_ program: URL) async throws {
         try await process.start(program, ["registry", "serve", configurationFile.path])
-        var log: String { (try? String(contentsOf: logFile, encoding: .utf8)) ?? "" }
-        let outcome = try await poll(timeout: .seconds(120), every: .milliseconds(20)) {
-            log.contains(Self.greeting) ? true : processID == nil && !log.isEmpty ? false : nil
-        }
-        guard outcome.result != true else { return }
-        await process.stop()
-        let reason = log.split(separator: "\n").suffix(5).joined(separator: "\n")
-        throw MachineError.failed(
-            "the image registry does not start: \(reason.isEmpty ? "\(logFile.path) has no reason" : reason)")
+        try await process.waitUntilReady(saying: Self.greeting, as: "the image registry")
     }
 
     /// Returns false if the former port was taken when the registry started, and is free now.

@@ -4,7 +4,7 @@ import MachineModel
 
 /// Chooses where an image comes from: the user's own, Docker Hub's, or a stand-in that was built from Debian's packages.
 struct ImageSources: Sendable {
-    let hub: HubCache
+    private(set) var hub: HubCache
     private let store: MachineStore
     /// The user's own images. Those of one machine come before those of all.
     private var loaded: [RegistryStorage]
@@ -36,6 +36,13 @@ struct ImageSources: Sendable {
         return sources
     }
 
+    /// Returns the sources of a machine that asks for an image of another registry.
+    func forRegistry(_ registry: ForeignRegistry?) -> ImageSources {
+        var sources = self
+        sources.hub.foreign = registry
+        return sources
+    }
+
     /// Returns the sources of the machines that get an owner's ``PrivateImages``.
     func forOwner(_ owner: String) -> ImageSources {
         var sources = self
@@ -47,6 +54,7 @@ struct ImageSources: Sendable {
     ///
     /// - Throws: ``HubClient/Failure`` if there is none.
     func digest(of repository: String, tag: String, order: ImageOrder) async throws -> ContentDigest {
+        guard hub.foreign == nil else { return try await hub.lastDigest(of: repository, tag: tag) }
         if let local = localDigest(of: repository, tag: tag, order: order) { return local }
         do { return try await hub.digest(of: repository, tag: tag) } catch let failure as HubClient.Failure {
             if failure != CacheContents.full, let known = hub.storage.completeDigest(of: repository, tag: tag) { return known }

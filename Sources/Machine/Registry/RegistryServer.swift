@@ -111,8 +111,11 @@ public final class RegistryServer: Sendable {
                 var parts = inbound.makeAsyncIterator()
                 guard count <= Self.connectionsPerMachine, case .head(let head) = try? await parts.next() else { return }
                 timeout.cancel()
+                let foreign = await ForeignRegistry(
+                    named: head.headers.first(name: "Host") ?? "", byClient: machine, in: sources.hub.store)
                 try await RegistryResponse(
-                    request: head, sources: sources.forClient(machine), order: order, writer: outbound, log: log
+                    request: head, sources: sources.forClient(machine).forRegistry(foreign), order: order, writer: outbound,
+                    log: log
                 ).send()
                 // Closing would discard what is not sent yet, so the machine closes first.
                 let linger = channel.eventLoop.scheduleTask(in: .seconds(300)) { channel.close(promise: nil) }

@@ -15,6 +15,12 @@ public struct RegistrySettings: Codable, Sendable, Hashable {
     public private(set) var upstream = Self.dockerHub
     public var login: Login?
     private var cacheLimit: Int?
+    /// True for a ``ForeignRegistry``, whose settings are not stored.
+    private var isForeign = false
+    /// The file with the certificate that the upstream's is signed with, if the system does not know it.
+    private(set) var authority: String?
+
+    private enum CodingKeys: String, CodingKey { case upstream, login, cacheLimit }
 
     /// The most that the cache of images takes, in MB of 2²⁰ bytes.
     public var cacheLimitMB: Int {
@@ -29,6 +35,16 @@ public struct RegistrySettings: Codable, Sendable, Hashable {
 
     /// The upstream's name in messages.
     public var title: String { upstream == Self.dockerHub ? "Docker Hub" : upstream }
+
+    /// The command that stores a login for the upstream.
+    var loginCommand: String { isForeign ? "docker login" : "\(Program.name) registry login" }
+
+    init(foreign upstream: String, login: Login?, authority: String?) {
+        self.upstream = upstream
+        self.login = login
+        self.authority = authority
+        isForeign = true
+    }
 
     /// Reads the settings as they are stored.
     package init(store: MachineStore) throws {

@@ -1,5 +1,6 @@
 import Foundation
 import LabFakes
+import MachineHost
 import Synchronization
 
 @testable import LabCommands
@@ -20,6 +21,7 @@ struct CommandLineFixture {
 
     init(_ fleet: FakeFleet = FakeFleet()) throws {
         self.fleet = fleet
+        fleet.store.withLock { [root] in $0 = MachineStore(root: root) }
         try FileManager.default.createDirectory(at: root, withIntermediateDirectories: true)
     }
 

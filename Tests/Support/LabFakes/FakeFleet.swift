@@ -1,5 +1,6 @@
 import Foundation
 import LabCore
+import MachineHost
 import MachineModel
 import MachineRegistry
 import Processes
@@ -36,6 +37,9 @@ package final class FakeFleet: Fleet, Sendable {
         /// The time for which the first machine stands still in a checkpoint.
         package var checkpointPause: Duration?
         package var processor: String?
+        /// The closed networks, by their names.
+        package var policies: [String: NetworkPolicy] = [:]
+        package var refusals: Set<Refusal> = []
         package var nextAddress = 101
         package var concurrent = 0
         package var mostConcurrent = 0
@@ -43,6 +47,8 @@ package final class FakeFleet: Fleet, Sendable {
 
     package let state = Mutex(State())
     package let swarms = FakeSwarms()
+    /// The store in which closed networks are recorded, as real machines do.
+    package let store = Mutex<MachineStore?>(nil)
     package let onHost: Answer?
     package let onMachine: @Sendable (String, String) async throws -> CommandResult
     package let creating: @Sendable (String) async throws -> Void
@@ -278,7 +284,24 @@ package final class FakeFleet: Fleet, Sendable {
 
     package func standInNotice(about machines: [String]) -> String? { nil }
 
-    package func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws { record("prefetch \(image)") }
+    package func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String? {
+        record("prefetch \(image)")
+        return nil
+    }
+
+    package func close(network: String, of members: [String], with policy: NetworkPolicy) async throws {
+        state.withLock { $0.policies[network] = policy }
+        try store.withLock { $0 }?.save(policy, of: network)
+    }
+
+    package func open(network: String) async throws {
+        state.withLock { $0.policies[network] = nil }
+        if let folder = store.withLock({ $0 })?.folder(ofClosedNetwork: network) {
+            try FileManager.default.removeItem(at: folder)
+        }
+    }
+
+    package func refusals(in network: String, since: Date) async throws -> Set<Refusal> { state.withLock { $0.refusals } }
 
     package func reviveFolders(of name: String) async throws -> Bool { false }
 

@@ -1,4 +1,5 @@
 import Foundation
+import MachineModel
 
 /// The students of a class whose labs are on one host. The trainer's computer writes this file, and `lab class serve` on the host brings up
 /// what it asks for, and removes what it no longer names.
@@ -34,6 +35,8 @@ public struct ClassRoster: Codable, Sendable, Equatable {
     /// Opens the trainer's page, and those of all students.
     public var trainerKey: String
     public var isLight: Bool
+    /// The exceptions from the labs' closed networks.
+    public var allowed: [Allowance]?
     /// The language of the lesson, such as `fr`, until a student chooses another one.
     public var language: String
     /// The address and port at which students find their pages, with TLS.

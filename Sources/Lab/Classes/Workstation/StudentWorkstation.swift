@@ -102,7 +102,7 @@ public actor StudentWorkstation: Workstation {
         var machine = TopologyMachine(name: name, role: .none)
         machine.request.memoryMiB = Self.memory
         var request = lab.request(for: machine)
-        request.network = network
+        request.network = request.network ?? network
         try await lab.fleet.remove(name)
         try await lab.fleet.create(request) { _ in }
     }

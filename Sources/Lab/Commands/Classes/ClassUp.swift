@@ -50,6 +50,8 @@ struct ClassUp: AsyncParsableCommand {
             """)
     var light = false
 
+    @OptionGroup var network: AllowOptions
+
     @Flag(help: "Start even if the hosts have too little RAM or too few CPUs.")
     var overcommit = false
 
@@ -97,7 +99,14 @@ struct ClassUp: AsyncParsableCommand {
         let language = language ?? LocalizedText.language(of: CommandContext.current.environment)
         let known = try options.plans.load(name)
         var plan = known ?? ClassPlan(name: name, lab: found.file.path, language: language, port: port)
-        if known == nil { plan.exam = exam }
+        if known == nil {
+            plan.exam = exam
+            plan.allowed = try network.allowed
+        }
+        if let allowed = try network.allowed, Set(allowed) != Set(plan.allowed ?? []) {
+            throw LabError(
+                "class \"\(name)\" has begun with another --allow, which its labs keep; end it first (lab class down \(name))")
+        }
         guard plan.lab == found.file.path, plan.exam == exam else {
             let content = plan.exam == nil ? "uses \(plan.lab)" : "is another exam"
             throw LabError("class \"\(name)\" \(content); end it first (lab class down \(name)), or choose another --name")

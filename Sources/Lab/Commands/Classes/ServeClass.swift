@@ -67,9 +67,11 @@ struct ServeClass: AsyncParsableCommand {
         let seed = roster.seed(of: store.instanceName ?? "")
         let found = try LabLocator(directory: file.deletingLastPathComponent(), store: labs).find(file.path)
         let isLight = try roster.isLight && labs.load(found.topology.name) == nil
-        return try Workspace(
+        var lab = try Workspace(
             found, fleet: await options.fleet(of: store), store: labs, isLight: isLight,
             seed: roster.exam?.seed(ofSection: section, for: seed) ?? seed)
+        lab.allowedByOption = roster.allowed ?? []
+        return lab
     }
 
     /// Each browser, terminal and machine needs some.

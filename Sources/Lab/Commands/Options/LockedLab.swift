@@ -36,11 +36,12 @@ extension LabOptions {
         let found = try find(lab, for: purpose)
         let progress = progress ?? ProgressPrinter(file: found.file.shownPath)
         defer { progress.finish() }
-        let workspace = try await workspace(
+        var workspace = try await workspace(
             lab, for: purpose, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false, isFaithful: up?.isFaithful,
             engine: up?.engines.only(),
             system: system, seed: up?.seed
         ) { progress($0) }
+        workspace.allowedByOption = try up?.network.allowed ?? workspace.allowedByOption
         let lock = try lock(workspace.name)
         defer { lock.release() }
         return try await body(workspace, progress)

@@ -38,6 +38,8 @@ struct UpOptions: ParsableArguments {
                 + "all puzzles)", valueName: "number"))
     var seed: Int?
 
+    @OptionGroup var network: AllowOptions
+
     @Option(help: "Number of machines to create in parallel.")
     var parallel = 4
 

@@ -139,7 +139,7 @@ final class ProgressPrinter: Sendable {
     private func evidence(_ result: StepResult) -> [String] {
         let command = result.command.isEmpty ? [] : indented(result.command, with: "$ ", then: "> ")
         let output = result.output.isEmpty ? [] : indented(result.outputExcerpt(), with: "| ", then: "| ")
-        let record = result.record?.lines.flatMap { indented($0) } ?? []
+        let record = ([result.refusals].compactMap(\.self) + (result.record?.lines ?? [])).flatMap { indented($0) }
         return (result.tries > 0 ? command + output : []) + record
     }
 

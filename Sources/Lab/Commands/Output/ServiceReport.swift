@@ -1,3 +1,4 @@
+import Foundation
 import LabCore
 import MachineModel
 
@@ -25,7 +26,9 @@ extension StackStatus {
     }
 
     /// Prints a line for each service, and the reasons of those that do not run.
-    func print(in lab: Workspace, to stream: CommandContext.Stream = .output) async throws {
+    ///
+    /// - Parameter start: the instant since which the connections that a closed network has refused are named; nil for none.
+    func print(in lab: Workspace, refusalsSince start: Date?, to stream: CommandContext.Stream = .output) async throws {
         let address = try await lab.machines().compactMap(\.address).first ?? ""
         for service in services {
             let state =
@@ -37,5 +40,6 @@ extension StackStatus {
                 Terminal.print("    \(line)", to: stream)
             }
         }
+        if let start, let note = await Refusals(of: lab, since: start).note { Terminal.print(note, to: stream) }
     }
 }

@@ -38,9 +38,10 @@ struct Deploy: ReportingVerb {
         let stack = try Stack(
             files.map { URL(filePath: $0) }, name: name, environment: CommandContext.current.environment,
             manager: lab.topology.managers.first?.name)
+        let start = Date()
         let status = try await StackDeployment(lab, stack: stack, timeout: timeout?.duration ?? .seconds(300)).run()
         progress.finish()
-        try await status.print(in: lab)
+        try await status.print(in: lab, refusalsSince: status.isComplete ? nil : start)
         return status.reports
     }
 }

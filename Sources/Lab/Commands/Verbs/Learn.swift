@@ -131,15 +131,17 @@ struct Learn: LabVerb {
             try await remove(topology.name, options)
             seed = seed ?? last &+ 1
         }
-        let workspace = try await options.workspace(
+        var workspace = try await options.workspace(
             lesson, for: .learning, orchestrator: up.orchestrator, isLight: isLight || state?.isLight == true,
             isFaithful: up.isFaithful,
             engine: up.engines.only(), seed: seed,
             events: events)
+        workspace.allowedByOption = try up.network.allowed ?? workspace.allowedByOption
         let lock = try await workspace.waitForLock()
         defer { lock.release() }
         // A lesson that has begun may have broken its swarm on purpose, and `lab up` would repair it.
         if try await workspace.isLessonInProgress() {
+            try await NetworkClosure(workspace).apply()
             if let changes = try await MachineChanges(workspace).description() { events(.note(changes)) }
         } else {
             var settings = up.lab

@@ -5,7 +5,7 @@ struct Pull: LabVerb {
     static let configuration = CommandConfiguration(
         abstract: "Download the images of a lab, so that it can run offline later.",
         discussion: """
-            The images of Docker Hub are kept in a cache that all labs of this host share. Exit status 1 if an \
+            The images are kept in a cache that all labs of this host share. Exit status 1 if an \
             image is not complete in that cache afterwards.
             """)
 

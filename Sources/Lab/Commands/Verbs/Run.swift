@@ -151,6 +151,8 @@ struct Run: LabVerb {
         if let apart = try runApart(from: found) { return try await apart.run() }
         let isUp = try options.store.load(topology.name) != nil
         var up = up
+        // A test gets only what its own command line and the lab file allow.
+        if up.network.allow.isEmpty, !command.isEmpty || !each.isEmpty { up.network.allow = ["none"] }
         if !isUp, !topology.namesOrchestrator { up.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator() }
         guard let (option, _) = try list() else {
             return try finish([await run(with: up, system: systems.list.only(), after: [])])

@@ -11,7 +11,7 @@ struct Try: LabVerb {
         abstract: "Run a Compose file on a swarm of its own, and report whether every service starts.",
         discussion: """
             Creates a manager and two workers, loads the images that are on this host, deploys the file as a stack, and removes \
-            everything afterwards. Exit status: 0 if all services run, 1 if not, 2 if the file cannot be deployed.
+            everything afterwards. The machines reach no server outside of the swarm, unless --allow names it. Exit status: 0 if all services run, 1 if not, 2 if the file cannot be deployed.
 
             With --survive, the swarm has three managers, and the exit status is also 1 if a service never comes back, loses its data \
             or an acknowledged write, or exceeds --max-outage.
@@ -81,13 +81,15 @@ struct Try: LabVerb {
         run.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator()
         (run.keepsSwarm, run.isLight, run.up) = (keep, up.isLight, up.lab)
         (run.isFaithful, run.engine) = (up.isFaithful, try up.engines.only())
+        run.allowed = try up.network.allowed ?? []
+        let start = Date()
         guard !survival.survive else { return try await survive(stack, on: run, progress: progress) }
         let status = try await run.run(
             supply(for: [stack]).applied(to: stack), from: file, managers: managers ?? 1, workers: workers ?? 2,
             timeout: timeout?.duration ?? .seconds(300)
         ) { status, lab in
             progress.finish()
-            try await status.print(in: lab)
+            try await status.print(in: lab, refusalsSince: start)
             guard !lab.isTemporary else { return }
             Terminal.print("The swarm stays up. See it with \(lab.command("open")), and remove it with \(lab.command("down"))")
         }
@@ -116,7 +118,7 @@ struct Try: LabVerb {
         var exitStatus: Int32 = 1
         try await run.run { status, lab in
             progress.finish()
-            try await status.print(in: lab, to: stream)
+            try await status.print(in: lab, refusalsSince: .distantPast, to: stream)
             Terminal.print("The stack does not start, so there are no trials", to: stream)
             if let summary { try GitHubReport.append("### Stack \(GitHubReport.cell(stack.name)) does not start\n", to: summary) }
         } finished: { report in

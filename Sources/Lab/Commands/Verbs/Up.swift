@@ -39,6 +39,7 @@ struct Up: ReportingVerb {
     func perform() async throws -> LabReport {
         var up = up
         let former = recreate ? try options.store.load(options.find(lab).topology.name) : nil
+        if up.network.allow.isEmpty, let allowed = former?.allowed { up.network.allow = ["none"] + allowed.map(\.description) }
         up.light = up.light || former?.isLight == true
         let lab = former == nil ? lab : try await removeFormerLab()
         return try await options.withLockedLab(lab, up: up, system: systems.list.only()) { workspace, progress in

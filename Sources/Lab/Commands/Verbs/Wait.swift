@@ -1,4 +1,5 @@
 import ArgumentParser
+import Foundation
 import LabCore
 import LabFile
 
@@ -36,7 +37,7 @@ struct Wait: ReportingVerb {
         var wait = ServiceWait(lab, for: .services([goal]), timeout: timeout?.duration ?? .seconds(60))
         let status = try await wait.run()
         progress.finish()
-        try await status.print(in: lab)
+        try await status.print(in: lab, refusalsSince: status.isComplete ? nil : Date(timeIntervalSinceNow: -600))
         return status.reports
     }
 }

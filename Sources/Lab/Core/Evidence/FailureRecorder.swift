@@ -35,7 +35,9 @@ public struct FailureRecorder: Sendable {
             let folder = try ArtifactFolder.create(name, in: artifacts)
             record.folder = folder
             let file = folder.appending(path: "failure.txt")
-            let report = [text, record.rewind.map { "Return to the instant of the failure: \($0)" } ?? ""] + record.notes
+            let refusals = await Refusals(of: lab, since: since).note ?? ""
+            let report =
+                [text, refusals, record.rewind.map { "Return to the instant of the failure: \($0)" } ?? ""] + record.notes
             // First without the machines, which may take long to answer.
             try write(report, to: file)
             let silent = try await ClusterEvidence(lab: lab).write(to: folder, since: since)

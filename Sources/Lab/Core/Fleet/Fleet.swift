@@ -1,4 +1,5 @@
 import Foundation
+import MachineHost
 import MachineModel
 import MachineRegistry
 import Processes
@@ -117,7 +118,19 @@ public protocol Fleet: Sendable {
     func standInNotice(about machines: [String]) -> String?
 
     /// Downloads an image, so that the machines of a lab can pull it without a network.
-    func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws
+    ///
+    /// - Returns: the name under which they pull it from the cache; nil if that is its own.
+    func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String?
+
+    /// Closes a network, or changes its policy. It need not exist yet.
+    ///
+    /// - Parameter members: the machines that may be on it already.
+    func close(network: String, of members: [String], with policy: NetworkPolicy) async throws
+
+    func open(network: String) async throws
+
+    /// Returns what the machines of a closed network have tried to reach since an instant.
+    func refusals(in network: String, since: Date) async throws -> Set<Refusal>
 
     /// The machines' addresses and subnets, for `NO_PROXY`: no proxy reaches them.
     func directAddresses() async -> [String]

@@ -138,8 +138,19 @@ public struct LibvirtFleet: Fleet {
 
     public func standInNotice(about names: [String]) -> String? { StandInRecord(store: machines.store).notice(about: names) }
 
-    public func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws {
-        try await ImagePrefetch(store: machines.store, owner: lab, order: order).fetch(image)
+    public func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String? {
+        let logins = DockerLogins(clientFolder: ImageEngine.clientFolder())
+        return try await ImagePrefetch(store: machines.store, owner: lab, order: order, logins: logins).fetch(image)
+    }
+
+    public func close(network: String, of members: [String], with policy: NetworkPolicy) async throws {
+        try await machines.close(network: network, of: members, with: policy)
+    }
+
+    public func open(network: String) async throws { try await machines.open(network: network) }
+
+    public func refusals(in network: String, since: Date) async throws -> Set<Refusal> {
+        try await machines.refusals(in: network, since: since)
     }
 
     public func directAddresses() async -> [String] {

@@ -76,6 +76,7 @@ public struct LabUp: Sendable {
         state.engineVersion = lab.topology.engine?.argument
         state.system = lab.topology.system?.argument
         state.seed = lab.topology.seed
+        state.allowed = lab.allowedByOption
         state.isTemporary = lab.isTemporary
         // Save the names before creating machines, so that `lab down` can remove them after a crash.
         state.machines = state.machines + lab.topology.machines.map(\.name).filter { !state.machines.contains($0) }
@@ -84,6 +85,7 @@ public struct LabUp: Sendable {
 
         let created = Mutex<[String]>([])
         do {
+            try await NetworkClosure(lab).apply()
             async let standIns = lab.hasEngines ? lab.fleet.standInNotice(for: lab.topology.imageOrder) : nil
             var summary = try await bringUpMachines(present, created)
             if !summary.resumed.isEmpty { try await waitForSwarm(before?.suspension?.swarm) }

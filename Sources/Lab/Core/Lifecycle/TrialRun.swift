@@ -18,6 +18,8 @@ package struct TrialRun: Sendable {
     /// Nil for a faithful swarm, unless another one was kept.
     package var isFaithful: Bool?
     package var engine: EngineSource?
+    /// The exceptions from the closed network.
+    package var allowed: [Allowance] = []
     package var up = LabUp.Options()
 
     package init(
@@ -39,6 +41,7 @@ package struct TrialRun: Sendable {
         return try await withLab(stack.name, machines: "managers: \(managers)\nworkers: \(workers)\n", from: file) { lab, wasUp in
             let topology = lab.topology
             events(.note(topology.orchestrator.timingNote(isFaithful: topology.isFaithful, isLight: topology.isLight)))
+            try await lab.checkFileServers(of: stack)
             _ = try await LabUp(lab, options: up).run()
             let status = try await StackDeployment(lab, stack: stack, timeout: timeout).run(anew: wasUp)
             try await report(status, lab)
@@ -70,6 +73,7 @@ package struct TrialRun: Sendable {
             .init(topology: topology, file: file.absoluteURL, source: source, warnings: []), fleet: await fleet(machines),
             store: store, orchestrator: orchestrator, isLight: isLight,
             isFaithful: isFaithful ?? store.load(name)?.isFaithful ?? true, engine: engine, events: events)
+        lab.allowedByOption = allowed
         let wasUp = try lab.store.load(lab.name) != nil
         lab.isTemporary = !keepsSwarm && !wasUp
         let down = LabDown(lab.name, fleet: lab.fleet, store: lab.store)

@@ -23,7 +23,7 @@ public struct GitHubReport: Sendable {
         let line = result.script == nil && result.line > 0 ? result.line : 1
         let title = "Lab \(lab.name), step \(result.number): \(result.name)"
         return "::error file=\(Self.property(shown)),line=\(line),title=\(Self.property(title))::"
-            + Self.data(result.reasons.joined(separator: "\n"))
+            + Self.data((result.reasons + [result.refusals].compactMap(\.self)).joined(separator: "\n"))
     }
 
     /// Adds a table to the summary of the job.

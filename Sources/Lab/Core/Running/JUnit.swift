@@ -44,6 +44,7 @@ public enum JUnit {
         }
         let output = (result.command.isEmpty ? "" : "$ \(result.command)\n") + result.outputExcerpt(lines: 400, characters: 40000)
         if !output.isEmpty, result.tries > 0 { body += "      <system-out>\(output.xmlEscaped)</system-out>\n" }
+        if let refusals = result.refusals { body += "      <system-err>\(refusals.xmlEscaped)</system-err>\n" }
         return body.isEmpty ? head + "/>\n" : head + ">\n" + body + "    </testcase>\n"
     }
 

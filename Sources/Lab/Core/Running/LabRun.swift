@@ -103,6 +103,7 @@ public struct LabRun: Sendable {
                     + "Continue from an earlier checkpoint (\(lab.command("checkpoints"))), or take the lab down "
                     + "(\(lab.command("down"))) and run all steps")
         }
+        try await NetworkClosure(lab).apply()
         let result = try await checkpoints.rewind(to: name)
         lab.events(.note("Lab \"\(lab.name)\" \(result.description)"))
         return checkpoint

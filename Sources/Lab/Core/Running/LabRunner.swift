@@ -141,6 +141,7 @@ public struct LabRunner: Sendable {
             }
             result.script = script
             if result.hasFailed, !report.interrupted {
+                result.refusals = await Refusals(of: lab, since: script == nil ? report.started : since).note
                 do { result.record = try await record(result, since: since) } catch {
                     report.interrupted = true
                     skipReason = Self.interrupted

@@ -30,6 +30,7 @@ public enum RunJSON {
         var tries: Int
         var command: String?
         var output: String?
+        var refused: String?
         var artifacts: String?
         var rewind: String?
     }
@@ -69,7 +70,7 @@ public enum RunJSON {
                     seconds: result.duration.roundedSeconds, tries: result.tries,
                     command: result.command.isEmpty ? nil : result.command,
                     output: result.output.isEmpty ? nil : result.outputExcerpt(lines: 400, characters: 40000),
-                    artifacts: result.record?.folder?.path, rewind: result.record?.rewind))
+                    refused: result.refusals, artifacts: result.record?.folder?.path, rewind: result.record?.rewind))
         }
     }
 

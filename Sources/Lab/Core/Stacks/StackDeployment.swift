@@ -38,7 +38,10 @@ public struct StackDeployment: Sendable {
         }
         for remark in stack.remarks { lab.events(.note(remark)) }
         try await checkOriginal(on: manager)
-        stack.replaceImages(with: try await ImageLoad(lab).loadWhereLocal(stack.images, for: lab.name))
+        try await lab.checkFileServers(of: stack)
+        let local = try await ImageLoad(lab).loadWhereLocal(stack.images, for: lab.name)
+        let fetched = try await PublishedImages(lab: lab).fetch(stack.images.filter { local[$0] == nil })
+        stack.replaceImages(with: local.merging(fetched) { own, _ in own })
         return stack
     }
 

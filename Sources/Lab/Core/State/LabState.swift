@@ -19,6 +19,8 @@ public struct LabState: Codable, Sendable, Equatable {
     public var system: String?
     /// The seed that has chosen the lab's puzzle.
     public var seed: Int?
+    /// The value of `--allow` with which the lab came up; empty after a test without that option, and nil after neither.
+    public var allowed: [Allowance]?
     /// The machines that `lab down` removes. Recorded before they are created.
     public var machines: [String]
     public var created: Date
@@ -64,6 +66,7 @@ public struct LabState: Codable, Sendable, Equatable {
         engineVersion = try values.decodeIfPresent(String.self, forKey: .engineVersion)
         system = try values.decodeIfPresent(String.self, forKey: .system)
         seed = try values.decodeIfPresent(Int.self, forKey: .seed)
+        allowed = try values.decodeIfPresent([Allowance].self, forKey: .allowed)
         machines = try values.decode([String].self, forKey: .machines)
         created = try values.decode(Date.self, forKey: .created)
         isComplete = try values.decode(Bool.self, forKey: .isComplete)

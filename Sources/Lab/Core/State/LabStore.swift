@@ -64,6 +64,7 @@ public struct LabStore: Sendable {
     /// Does nothing if the lab does not exist.
     public func remove(_ name: String) throws {
         try PrivateImages(store: machines, owner: name).remove()
+        try machines.removeUnusedPolicy(of: name)
         for file in [progressFile(name), pageFile(name), faultFile(name), file(name)]
         where FileManager.default.fileExists(atPath: file.path) {
             try FileManager.default.removeItem(at: file)

@@ -1,3 +1,4 @@
+import DockerAPI
 import LabFile
 
 extension Workspace {
@@ -17,6 +18,13 @@ extension Workspace {
             throw LabError((["no manager answers"] + search.problems.map { String($0.prefix(250)) }).joined(separator: "\n"))
         }
         return manager.name
+    }
+
+    /// Returns the services of the swarm, for a report; none if no manager answers soon.
+    func services() async -> [SwarmService] {
+        let limit = Duration.seconds(topology.isLight ? 5 : 15)
+        guard let manager = try? await answeringManager(within: limit) else { return [] }
+        return (try? await withTimeout(limit) { try await fleet.swarm(of: manager).services() }) ?? []
     }
 }
 

@@ -30,6 +30,8 @@ public struct StepResult: Sendable, Equatable {
     public var script: URL?
     /// The exit status of the command of `lab run -- COMMAND`; nil for all other steps.
     public var exitStatus: Int32?
+    /// A sentence about the connections that the closed network has refused before a failure; nil if there were none.
+    public var refusals: String?
     /// The saved traces of a failure; nil if there are none.
     public var record: FailureRecord?
 

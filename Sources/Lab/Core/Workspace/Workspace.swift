@@ -1,5 +1,6 @@
 import Foundation
 import LabFile
+import MachineHost
 import MachineModel
 
 /// A lab together with its machines and its saved state.
@@ -14,6 +15,10 @@ public struct Workspace: Sendable {
     public var isTemporary = false
     /// True if the machines may hold the user's work, so that this command must not replace them by new ones.
     public var keepsMachines = false
+    /// The exceptions that the command line adds to those of the lab file. Any value closes the network, also an empty one.
+    public var allowedByOption: [Allowance]?
+    /// False if the machines' users must not get the private images that this computer's user can read.
+    public var usesLogins = true
     /// The addresses that new machines get if the lab file names none.
     var formerAddresses: [String: String] = [:]
     public var workstation: (any Workstation)?
@@ -57,6 +62,7 @@ public struct Workspace: Sendable {
         topology.isFaithful = isFaithful ?? Self.isFaithful(topology, upAs: state)
         topology.engine = try engine ?? state?.engineVersion.map(EngineSource.init)
         self.init(topology: topology, file: found.file, source: found.source, fleet: fleet, store: store, events: events)
+        allowedByOption = state?.allowed
     }
 
     /// A lab that is up keeps its setting, unless its file has changed to another one. A lesson always does, so that a learner can go on
@@ -77,6 +83,16 @@ public struct Workspace: Sendable {
     /// Returns a command for this lab, such as `lab up NAME`, for users to run.
     public func command(_ verb: String) -> String { store.command(verb, name) }
 
+    /// The exceptions from the lab's closed network, as they should be; nil if it should be open.
+    package var allowed: [Allowance]? {
+        guard allowedByOption != nil || topology.allowed != nil || topology.deploysStacks else { return nil }
+        let all = (topology.allowed ?? []) + (allowedByOption ?? [])
+        return all.contains(.all) ? nil : all
+    }
+
+    /// The name of the lab's network while that is closed.
+    var closedNetwork: String? { store.machines.closedNetwork(of: name) }
+
     /// The constants of the lab file, and the values captured until a position.
     func values(at position: Checkpoint.Progress?) -> [String: String] {
         let secrets = Secrets.ofThisProcess
@@ -90,7 +106,7 @@ public struct Workspace: Sendable {
             "LAB": name, "LAB_HOST": "localhost", "LAB_INSTANCE": store.instance ?? "",
             "MACHINE_ORCHESTRATOR": topology.orchestrator.rawValue, "MACHINE_LIGHT": topology.isLight ? "1" : "0",
             "MACHINE_STAND_INS": topology.imageOrder == .standInsFirst ? "1" : "0",
-            "MACHINE_FAITHFUL": topology.isFaithful ? "1" : "0",
+            "MACHINE_FAITHFUL": topology.isFaithful ? "1" : "0", "MACHINE_NETWORK": closedNetwork ?? "",
         ]
         variables["MACHINE_ENGINE_VERSION"] = topology.engine?.argument
         return LabEnvironment().adding(fleet.hostVariables).adding(variables)
@@ -100,6 +116,7 @@ public struct Workspace: Sendable {
     package func request(for machine: TopologyMachine) -> CreateRequest {
         var request = topology.request(for: machine, in: file.deletingLastPathComponent())
         request.address = request.address ?? formerAddresses[machine.name]
+        request.network = closedNetwork
         return request
     }
 

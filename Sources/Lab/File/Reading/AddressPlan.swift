@@ -49,5 +49,5 @@ struct AddressPlan {
 
 extension CreateRequest {
     /// The addresses that were chosen for the machine's cards.
-    var fixedAddresses: [String] { ([address] + cards.map(\.address)).compactMap(\.self) }
+    package var fixedAddresses: [String] { ([address] + cards.map(\.address)).compactMap(\.self) }
 }

@@ -28,6 +28,7 @@ struct LabFileReader {
         }
         topology.choices = choices.filter { $0.value.count > 1 }
         topology.syllabus = readSyllabus(lab)
+        topology.allowed = readAllowances(lab)
         topology.images = lab.strings("images") ?? []
         topology.imageOrder = lab.bool("standIns") == true ? .standInsFirst : .publicFirst
         topology.isFaithful = lab.bool("faithful") ?? false
@@ -70,6 +71,14 @@ struct LabFileReader {
             return nil
         }
         return subnet
+    }
+
+    private func readAllowances(_ lab: MappingReader) -> [Allowance]? {
+        guard lab.has("allow") else { return nil }
+        do { return try Allowance.list(lab.strings("allow") ?? []) } catch {
+            findings.error(lab["allow"] ?? lab.node, "\(error)")
+            return []
+        }
     }
 
     /// Returns the values that each constant can have.

@@ -2,7 +2,7 @@
 enum LabKeys {
     static let lab = [
         "name", "description", "orchestrator", "network", "defaults", "groups", "managers", "workers", "machines", "variables",
-        "fileServer", "images", "standIns", "strict", "faithful", "lesson", "writes", "steps",
+        "allow", "fileServer", "images", "standIns", "strict", "faithful", "lesson", "writes", "steps",
     ]
     static let settings = [
         "memory", "cpus", "disk", "driver", "engine", "labels", "availability", "role", "create", "disks", "folders", "networks",

@@ -21,6 +21,8 @@ public struct Topology: Sendable {
     public var usesRoot = false
     /// The subnet of the machines; nil for the driver's default.
     public var network: IPv4Subnet?
+    /// The exceptions from a closed network; nil if the lab file has no key `allow`.
+    public var allowed: [Allowance]?
     /// In file order.
     public var machines: [TopologyMachine]
     /// Images of this computer that the machines need: names, or paths of archives.
@@ -113,6 +115,12 @@ public struct Topology: Sendable {
         machines.first { !$0.request.folders.isEmpty }.map {
             "machine \"\($0.name)\" has \"folders\", through which students could change your files: copy them with \"provision.files\" instead"
         } ?? conflictWithInstances
+    }
+
+    /// True if a step deploys Compose files, which may name the user's real servers.
+    package var deploysStacks: Bool {
+        for case .deploy in steps.map(\.action) { return true }
+        return false
     }
 
     /// True if the lab has exercises for learners.

@@ -122,6 +122,7 @@ actor ClassSeat {
         }
         if try await lab.isUp() {
             await queue.dismiss(student.number)
+            try await NetworkClosure(lab.lab).apply()
         } else {
             await show(.waiting, "")
             let turn = try await queue.turn(of: student.number, memory: lab.memory)

@@ -50,7 +50,5 @@ struct NodeStorage: Sendable {
 
 extension Stack {
     /// Returns true if the nodes mount a volume from another computer.
-    func isOnFileServer(_ name: String) -> Bool {
-        volume(name)?["driver_opts", "type"]?.string?.contains(#/^(nfs|cifs|smb|ceph)/#) == true
-    }
+    func isOnFileServer(_ name: String) -> Bool { remoteVolumes.contains { $0.name == name } }
 }

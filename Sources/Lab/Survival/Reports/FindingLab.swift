@@ -74,7 +74,9 @@ struct FindingLab {
             [ReportFiles.signature, "", "Repeats \"\(trial.title)\", and fails as long as the stack has the flaw:"]
             + (report.comments(on: result) + ["\(result.tally.failed) requests failed"]).map { "  " + $0 }
             + ["To try a change, add its file to those of the first step."]
-        let root = Node(head + engine + [("machines", Node(machines)), ("steps", Node(steps))])
+        let allowed: [(Node, Node)] =
+            report.allowed.isEmpty ? [] : [(Node("allow"), Node(report.allowed.map { Self.text($0.description) }))]
+        let root = Node(head + allowed + engine + [("machines", Node(machines)), ("steps", Node(steps))])
         return ReportFiles.comment(comments) + (try Yams.serialize(node: root, width: -1, allowUnicode: true))
     }
 

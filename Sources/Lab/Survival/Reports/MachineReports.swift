@@ -61,7 +61,7 @@ extension SurvivalReport {
             "command": options.commandLine, "files": files.map { $0.path(from: .currentDirectory()) }, "images": survey.images,
             "inside": survey.insidePorts, "databases": survey.stores.map(\.service), "notTried": plan.unchosen.map(\.id),
             "dangers": dangers, "trialsWithAdvice": resultsWithAdvice.map(object), "droppedAdvice": droppedAdvice,
-            "adviceCosts": adviceCosts,
+            "adviceCosts": adviceCosts, "refused": refusals.destinations,
         ]
         let report: [String: Any] = [
             "stack": stack.name, "orchestrator": topology.orchestrator.rawValue, "engine": survey.engineVersion,

@@ -80,7 +80,7 @@ extension SurvivalReport {
             if results.contains(where: losesOnlyWrites) { return note }
             return resultsWithAdvice.contains(where: losesOnlyWrites) ? "With the changes, \(note)" : nil
         }
-        notes += survey.notes + options.supply.notes + options.storage.notes + droppedAdvice
+        notes += survey.notes + options.supply.notes + options.storage.notes + [refusals.note].compactMap(\.self) + droppedAdvice
         notes += uncured.map {
             "Tried for \($0.service) in \"\($0.trial.title)\", without a clear gain: \($0.candidates.map(\.change).joined(separator: "; "))"
         }

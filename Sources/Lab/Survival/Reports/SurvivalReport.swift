@@ -1,6 +1,8 @@
 import Foundation
 import LabCompose
+import LabCore
 import LabFile
+import MachineModel
 
 /// The results of all trials of a stack, and their meaning. The other types of this folder give it a form.
 package struct SurvivalReport: Sendable {
@@ -34,6 +36,9 @@ package struct SurvivalReport: Sendable {
     /// The number of trials with changes for which the computer was too busy.
     var busyExperiments = 0
     var isInterrupted = false
+    /// The exceptions from the closed network.
+    var allowed: [Allowance] = []
+    var refusals = Refusals()
 
     var advice: [Advice] { Advice.all(from: proofs, for: stack) }
     var maxOutage: Duration? { options.maxOutage }

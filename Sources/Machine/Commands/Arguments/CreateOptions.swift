@@ -1,3 +1,4 @@
+import Foundation
 import GoFlags
 import GoTemplate
 import MachineModel
@@ -164,6 +165,8 @@ extension CreateRequest {
         }
         // The old kvm driver used the network `default` for outbound traffic only. It does not select the machine's network.
         network = reader.given(.network).flatMap { $0 == "default" && reader.lastFlag != "libvirt-network" ? nil : $0 }
+        // The steps of a closed lab create its machines with the options of any driver.
+        network = network ?? ProcessInfo.processInfo.environment["MACHINE_NETWORK"].flatMap { $0.isEmpty ? nil : $0 }
         sshUser = reader.string(.sshUser) ?? sshUser
         guard !sshUser.isEmpty, !sshUser.hasPrefix("-"),
             sshUser.utf8.allSatisfy({ (33...126).contains($0) && $0 != 64 && $0 != 58 && $0 != 47 })

@@ -77,7 +77,9 @@ extension DomainDriver {
             }
             return try network.removeIfUnused() ? network.gateway : nil
         }
-        if let freed { await ImageRegistry(store: store, address: freed).stop() }
+        guard let freed else { return }
+        await ImageRegistry(store: store, address: freed).stop()
+        try await ClosedNetwork(networkName, in: store).dismantle()
     }
 
     func gateway() async throws -> String? {
@@ -134,7 +136,7 @@ extension DomainDriver {
         }
     }
 
-    /// Recreates the network and the machine's address reservation if they were removed.
+    /// Recreates the network and the machine's address reservation if they were removed, and the rules of a closed network.
     func restoreNetwork() async throws {
         let lock = try await FileLock.acquire(store.networkLock)
         defer { withExtendedLifetime(lock) {} }
@@ -145,6 +147,8 @@ extension DomainDriver {
                 .restore(names: store.libvirtNames.reservations(name), mac: mac, address: configuration.ipAddress)
             for network in privateNetworks { try network.ensure(connection) }
         }
+        lock.release()
+        try await ClosedNetwork(networkName, in: store).enforce(on: host)
     }
 
     /// Gives the further cards of a new machine their addresses. In a cloud image, cloud-init has done so.

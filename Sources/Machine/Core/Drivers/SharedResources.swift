@@ -82,11 +82,11 @@ struct SharedResources: Sendable {
     ) async throws -> (DriverConfiguration, IPv4Subnet) {
         let lock = try await FileLock.acquire(store.networkLock)
         defer { withExtendedLifetime(lock) {} }
-        let (names, first) = (store.libvirtNames, store.network)
-        return try await host.perform { [store] connection in
+        let names = store.libvirtNames
+        let reserved: (configuration: DriverConfiguration, subnet: IPv4Subnet) = try await host.perform { [store] connection in
             var configuration = configuration
             let name =
-                try request.network ?? LabNetwork.name(for: request.cidr, address: request.address, first: first, connection)
+                try request.network ?? LabNetwork.name(for: request.cidr, address: request.address, in: store, connection)
             configuration.network = name
             try record(configuration)
             let network = try LabNetwork.ensure(connection, name: name, cidr: request.cidr)
@@ -106,5 +106,8 @@ struct SharedResources: Sendable {
             }
             return (configuration, network.subnet)
         }
+        lock.release()
+        try await ClosedNetwork(reserved.configuration.network ?? store.network, in: store).enforce(on: host)
+        return reserved
     }
 }

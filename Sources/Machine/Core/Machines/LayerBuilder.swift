@@ -46,7 +46,7 @@ struct LayerBuilder: Sendable {
         let lock = try await FileLock.acquire(machines.store.templateLock(digest))
         defer { withExtendedLifetime(lock) {} }
         if let found = try await find(digest) { return found }
-        return try await build(digest, image: image, engine: engine)
+        return try await machines.whileProvisioning(request) { try await build(digest, image: image, engine: engine) }
     }
 
     private func find(_ digest: String) async throws -> CustomLayer? {

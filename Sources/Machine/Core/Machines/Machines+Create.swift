@@ -24,10 +24,12 @@ extension Machines {
             case .libvirt:
                 let driverLog: Log = { log("(\(request.name)) \($0)") }
                 let layer = try await LayerBuilder(machines: self, request: request, log: driverLog).ensure()
-                let machine = try await createDomain(request, upon: layer, log: log)
-                try await (machine.driver as? any DomainDriver)?.configureCards()
-                try await SharedFolders(machine).mount()
-                try await Customizer(machine: machine, log: driverLog).complete(request)
+                try await whileProvisioning(request, if: request.userData != nil || !request.ownScripts.isEmpty) {
+                    let machine = try await createDomain(request, upon: layer, log: log)
+                    try await (machine.driver as? any DomainDriver)?.configureCards()
+                    try await SharedFolders(machine).mount()
+                    try await Customizer(machine: machine, log: driverLog).complete(request)
+                }
             case .generic: try await configureHost(request, configuration(for: request, kind: kind), log: log)
             case .none:
                 try stage(configuration(for: request, kind: kind))

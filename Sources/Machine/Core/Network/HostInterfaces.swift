@@ -21,6 +21,11 @@ enum HostInterfaces {
         return found
     }
 
+    static func exists(index: UInt32) -> Bool {
+        var name = [CChar](repeating: 0, count: Int(IF_NAMESIZE))
+        return if_indextoname(index, &name) != nil
+    }
+
     /// A route to a subnet, for example through a VPN.
     struct Route: Equatable {
         var interface: String

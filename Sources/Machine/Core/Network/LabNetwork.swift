@@ -68,13 +68,16 @@ struct LabNetwork: Sendable {
         return LabNetwork(network: network, subnet: subnet)
     }
 
-    /// Returns the name of a store's network for a subnet or an address.
-    ///
-    /// - Parameter first: the name of the store's first network, which takes whatever no other one has, if it can.
-    static func name(for cidr: IPv4Subnet?, address: String?, first: String, _ connection: Connection) throws -> String {
+    /// Returns the name of a store's open network for a subnet or an address. Its first network takes whatever no other one has, if it can.
+    static func name(for cidr: IPv4Subnet?, address: String?, in store: MachineStore, _ connection: Connection) throws -> String {
+        let first = store.network
         guard cidr != nil || address != nil else { return first }
         func fits(_ subnet: IPv4Subnet) -> Bool { cidr.map { $0 == subnet } ?? subnet.canHold(address ?? "") }
-        let own = try connection.networks().filter { $0.name == first || $0.name.hasPrefix("\(first)+") }
+        let own = try connection.networks().filter { network in
+            let name = network.name
+            return (name == first || name.hasPrefix("\(first)+") || store.libvirtNames.owns(network: name))
+                && !store.isClosed(network: name)
+        }
         if let found = try own.first(where: { try subnet(inXML: $0.xml()).map(fits) ?? false }) { return found.name }
         guard let cidr, own.contains(where: { $0.name == first }) else { return first }
         return "\(first)+\(cidr.description.replacing("/", with: "-"))"

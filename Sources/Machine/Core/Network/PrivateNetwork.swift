@@ -11,7 +11,7 @@ struct PrivateNetwork: Sendable {
     let card: NetworkCard
     let store: MachineStore
 
-    var name: String { "\(store.libvirtNames.network)+private-\(card.subnetText.replacing("/", with: "-"))" }
+    var name: String { store.libvirtNames.privateNetworkPrefix + card.subnetText.replacing("/", with: "-") }
 
     private var folder: URL { store.root.appending(path: "networks").appending(path: name) }
 

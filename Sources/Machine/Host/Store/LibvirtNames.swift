@@ -30,6 +30,15 @@ package struct LibvirtNames: Sendable, Equatable {
     /// The lab network, in which each machine has only its short name.
     package var network: String { Self.baseNetwork + suffix }
 
+    /// The network of open machines if the lab network was closed for the lab that was alone on it.
+    var openNetwork: String { "\(network)+open" }
+
+    /// The network of a lab that is closed from its beginning.
+    package func closedNetwork(of lab: String) -> String { "\(network)+closed-\(lab)" }
+
+    /// The beginning of the names of the networks behind further cards.
+    package var privateNetworkPrefix: String { "\(network)+private-" }
+
     /// Returns true for the lab network, and for those of the store's other subnets.
     package func owns(network name: String) -> Bool { name == network || name.hasPrefix("\(network)+") }
 

@@ -5,6 +5,7 @@ import MachineModel
 ///
 ///     certs/            the CA and the client's certificate
 ///     cache/            images
+///     closed/NETWORK/   the policy of a closed network
 ///     machines/NAME/    config.json, client and server certificates, SSH key
 ///
 /// A machine exists if its folder does. Folders whose name begins with a dot are not machines.
@@ -83,7 +84,14 @@ public struct MachineStore: Sendable {
     package var libvirtNames: LibvirtNames { LibvirtNames(user: LibvirtNames.currentUser, instance: instanceName) }
 
     /// The libvirt network for new machines.
-    package var network: String { libvirtNames.network(besides: Set(names().compactMap { try? load($0).driver.network })) }
+    package var network: String {
+        let used = usedNetworks
+        let first = libvirtNames.network(besides: used)
+        let isReplaced = isClosed(network: first) || used.contains(libvirtNames.openNetwork) && !used.contains(first)
+        return isReplaced ? libvirtNames.openNetwork : first
+    }
+
+    var usedNetworks: Set<String> { Set(names().compactMap { try? load($0).driver.network }) }
 
     public var certificates: URL { root.appending(path: "certs") }
     public var machines: URL { root.appending(path: "machines") }

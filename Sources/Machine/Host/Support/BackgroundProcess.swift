@@ -27,6 +27,21 @@ package struct BackgroundProcess: Sendable {
         try await Command("sh", ["-c", script, "sh", pidFile.path, logFile.path, program.path] + arguments).output()
     }
 
+    /// Waits until the process has printed a line, and stops it if it does not.
+    ///
+    /// - Parameter subject: the process, for the error message.
+    /// - Throws: `MachineError.failed` with the end of its log.
+    package func waitUntilReady(saying greeting: String, as subject: String) async throws {
+        var log: String { (try? String(contentsOf: logFile, encoding: .utf8)) ?? "" }
+        let outcome = try await poll(timeout: .seconds(120), every: .milliseconds(20)) {
+            log.contains(greeting) ? true : id == nil && !log.isEmpty ? false : nil
+        }
+        guard outcome.result != true else { return }
+        await stop()
+        let reason = log.split(separator: "\n").suffix(5).joined(separator: "\n")
+        throw MachineError.failed("\(subject) does not start: \(reason.isEmpty ? "\(logFile.path) has no reason" : reason)")
+    }
+
     /// The PID; nil if the process is not running.
     package var id: Int32? {
         guard let text = try? String(contentsOf: pidFile, encoding: .utf8),

@@ -42,6 +42,13 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         help="engine is Docker's own Swarm mode (default: that of the lab file, then $LAB_TEST_ORCHESTRATOR)",
     )
     group.addoption("--swarmlab-faithful", action="store_true", help="make swarmd fail where Docker's Swarm mode fails, and as slowly")
+    group.addoption(
+        "--swarmlab-allow",
+        action="append",
+        default=[],
+        metavar="TARGET",
+        help="let the machines reach HOST:PORT, internet or all (default: nothing outside of the swarm)",
+    )
     group.addoption("--swarmlab-steps", action="store_true", help="run the steps of the lab file on each new swarm, before the tests")
     group.addoption("--swarmlab-keep", action="store_true", help="keep the swarms of failed tests until the next test run")
     group.addoption(
@@ -123,6 +130,7 @@ def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
         signal.signal(signal.SIGTERM, signal.default_int_handler)
     orchestrator = chosen_orchestrator(request.config)
     start = ["run", "--keep"] if request.config.getoption("--swarmlab-steps") else ["up"]
+    start += [f"--allow={target}" for target in request.config.getoption("--swarmlab-allow") or ["none"]]
     if request.config.getoption("--swarmlab-faithful"):
         start.append("--faithful")
     pool = Pool(path, worker, spares, resets, start=start + ([f"--orchestrator={orchestrator}"] if orchestrator else []))

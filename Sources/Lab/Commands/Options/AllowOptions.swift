@@ -1,0 +1,22 @@
+import ArgumentParser
+import MachineModel
+
+/// The option that opens parts of a closed network.
+struct AllowOptions: ParsableArguments {
+    @Option(
+        help: ArgumentHelp(
+            """
+            Let the machines of a closed network reach HOST:PORT, a port of this computer (host:PORT), internet or all. Trials, tests, \
+            classes and labs with a deploy step are closed; none closes any other lab.
+            """, valueName: "target"))
+    var allow: [String] = []
+
+    func validate() throws {
+        do { _ = try allowed } catch { throw ValidationError("--allow: \(error)") }
+    }
+
+    /// Nil without the option.
+    var allowed: [Allowance]? {
+        get throws { allow.isEmpty ? nil : try Allowance.list(allow) }
+    }
+}

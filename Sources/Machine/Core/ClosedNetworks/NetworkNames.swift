@@ -1,0 +1,37 @@
+import IPAddresses
+import MachineModel
+import NIOCore
+import NameService
+
+/// Answers the DNS questions of a closed network's machines. A question leaves the host only if the rules let its asker out.
+struct NetworkNames {
+    let rules: NetworkRules
+
+    /// Engines speak plain HTTP with a registry that has an address in 127.0.0.0/8. Connections to this one fail at once, so they
+    /// continue with ``NetworkRules/registryAddress``.
+    private static let insecureMarker = "127.255.255.255"
+
+    func answer(_ question: Question, from client: IPv4Address) -> NameAnswer {
+        guard let name = question.name.key else { return .noSuchName }
+        let isLetOut = rules.policy.allowed.contains(.internet) || rules.provisioning.contains(client.description)
+        if let machine = machine(withReverseName: name) {
+            return .records(question.type == .ptr ? [Record(question.name, .ptr(machine), timeToLive: 0)] : [])
+        }
+        var addresses = rules.site.machines[name].map { [$0] } ?? rules.addresses(of: name)
+        if addresses.isEmpty, !isLetOut, rules.policy.registryNames.contains(name) {
+            addresses = [NetworkRules.registryAddress, Self.insecureMarker]
+        }
+        guard addresses.isEmpty else {
+            let records = addresses.compactMap { IPv4Address($0) }.map { Record(question.name, .a($0), timeToLive: 0) }
+            return .records(question.type == .a ? records : [])
+        }
+        guard isLetOut, let dnsmasq = try? SocketAddress(ipAddress: rules.site.gateway, port: 53) else { return .noSuchName }
+        return .forward([dnsmasq])
+    }
+
+    private func machine(withReverseName name: String) -> DomainName? {
+        guard name.hasSuffix(".in-addr.arpa") else { return nil }
+        let address = name.split(separator: ".").dropLast(2).reversed().joined(separator: ".")
+        return rules.site.machines.first { $0.value == address }.flatMap { DomainName($0.key) }
+    }
+}

@@ -1,0 +1,62 @@
+import Foundation
+
+/// An exception from a closed network: something outside of it that its machines may reach.
+public enum Allowance: Sendable, Hashable, CustomStringConvertible {
+    /// Everything that the host reaches, so that the network is open.
+    case all
+    /// Public addresses, apart from the networks to which the host is connected.
+    case internet
+    /// A port for TCP and UDP. The host is an IPv4 address, a name in lower case, or ``hostName``.
+    case port(host: String, number: Int)
+
+    /// The name of the computer that runs the machines, for them and in allowances.
+    public static let hostName = "host"
+
+    /// Reads `all`, `internet` or `HOST:PORT`.
+    public init(_ text: String) throws(MachineError) {
+        let word = text.trimmingCharacters(in: .whitespacesAndNewlines).lowercased()
+        if let named = [Self.all, .internet].first(where: { $0.description == word }) {
+            self = named
+            return
+        }
+        guard let match = word.wholeMatch(of: #/([a-z0-9_][a-z0-9._-]{0,252}?)\.?:([0-9]{1,5})/#), let number = Int(match.2),
+            (1...65535).contains(number)
+        else {
+            // A URL may contain a password.
+            let shown = word.contains("@") ? "a URL" : "\"\(String(text.prefix(80)).printable)\""
+            throw .failed(
+                "\(shown) cannot be allowed: write a name or an IPv4 address with a port, such as db.example.com:5432, or internet, or all"
+            )
+        }
+        let host = String(match.1)
+        guard host != "localhost", !host.hasPrefix("127."), host != "0.0.0.0" else {
+            throw .failed(
+                "in a machine, \(host) is that machine: allow \(Self.hostName):\(number), and let the stack use the name \(Self.hostName)"
+            )
+        }
+        self = .port(host: host, number: number)
+    }
+
+    /// Reads lists whose entries are separated by commas or spaces. The entry `none` adds nothing.
+    public static func list(_ texts: [String]) throws(MachineError) -> [Allowance] {
+        var allowances: [Allowance] = []
+        for word in texts.flatMap({ $0.split { $0 == "," || $0 == ";" || $0.isWhitespace } }) where word.lowercased() != "none" {
+            allowances.append(try Allowance(String(word)))
+        }
+        return allowances
+    }
+
+    public var description: String {
+        switch self {
+        case .all: "all"
+        case .internet: "internet"
+        case .port(let host, let number): "\(host):\(number)"
+        }
+    }
+}
+
+extension Allowance: Codable {
+    public init(from decoder: any Decoder) throws { try self.init(String(from: decoder)) }
+
+    public func encode(to encoder: any Encoder) throws { try description.encode(to: encoder) }
+}

@@ -11,7 +11,7 @@ try() {
     run 'lab down tutorial-3-nodes'
     printf 'name: shop\nservices:\n  web: {image: traefik/whoami, command: --port 81, ports: ["8080:81"]}\n' >/home/alice/compose.yaml
     prints 'shop_web runs \(1/1\)' 'lab try --light compose.yaml'
-    class_asks_first
+    class_begins
     nothing_is_left
 }
 
@@ -35,10 +35,8 @@ browser_finds_the_page() {
     grep -E '^http://127.0.0.1:[0-9]+/[0-9a-f]+$' /home/alice/argument
 }
 
-class_asks_first() {
-    local command='lab class up one-node.yaml --students anna --address 127.0.0.1'
-    OUTPUT=$(as_user "echo y | script --quiet --return --command '$command' /dev/null")
-    [[ $OUTPUT == *'can become root of localhost'*'Use light machines?'*'can begin at https://127.0.0.1:8443'* ]]
+class_begins() {
+    prints 'can begin at https://127.0.0.1:8443' 'lab class up one-node.yaml --light --students anna --address 127.0.0.1'
     prints 'https://127.0.0.1:8443' 'cat one-node-keys.html'
     prints page.js 'curl -sS --insecure https://127.0.0.1:8443/'
     run 'lab class down one-node'

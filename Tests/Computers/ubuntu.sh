@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # scripts/test/computers reads the variables, and alice expands hers
 # Debian sid with the traits of Ubuntu 26.04: sudo-rs, no sg, the profiles of AppArmor 5, a socket for libvirt's group, and a small /tmp.
-SUITE=sid INCLUDE=libvirt-daemon-driver-lxc,sudo-rs,apparmor-profiles,busybox,skopeo,yq MINUTES=60 CPUS=2
+SUITE=sid INCLUDE=libvirt-daemon-driver-lxc,sudo-rs,acl,apparmor-profiles,busybox,skopeo,yq MINUTES=60 CPUS=2
 
 prepare() {
     ln -s /usr/bin/sudo-rs "$1/usr/local/bin/sudo"
@@ -33,7 +33,10 @@ variables_pass_through_sudo() {
     chmod 660 /run/libvirt/libvirt-sock
     [[ $("${login[@]}" /opt/swarmlab/scripts/with-libvirt sh -c 'echo $(id -un) $OWN $(virsh -c qemu:///system uri)') == 'bob a b qemu:///system' ]]
     job=$(yq --raw-output '.[".swarmlab"].before_script[]' /opt/swarmlab/integrations/gitlab/swarmlab.yml)
-    "${login[@]}" SWARMLAB_VERSION="$(lab --version)" MACHINE_LIGHT=1 bash -ec "$job"$'\nas_member printenv MACHINE_LIGHT' | grep -x 1
+    "${login[@]}" SWARMLAB_VERSION="$(lab --version)" MACHINE_LIGHT=1 bash -ec "$job"$'\nvirsh -c qemu:///system uri' | grep -x qemu:///system
+    journalctl --identifier sudo >sudo.log
+    grep saved-variables sudo.log
+    if grep 'OWN=' sudo.log; then return 1; fi
 }
 
 profiles_leave_machines_alone() {

@@ -40,7 +40,7 @@ struct NodesBackupTests {
             try await cluster.nodes().contains("node-3 Ready Active")
         }
         try await eventually("the former manager has removed its store") {
-            try await last.attempt("test ! -e /var/lib/swarmd/etcd").succeeded
+            try await last.attempt("test ! -e /var/lib/docker/swarm/etcd").succeeded
         }
         try await first.sh("docker node promote node-3")
         try await eventually("the node is a manager again", within: .seconds(60)) {
@@ -172,7 +172,7 @@ struct NodesBackupTests {
         let backup = try await node.sh("base64 -w 0 /root/backup")
         try await node.fails(
             "swarmd restore /root/backup",
-            "Error: swarmd is serving with /var/lib/swarmd: stop it first (systemctl stop swarmd)")
+            "Error: swarmd is serving with /var/lib/.swarmd-state: stop it first (systemctl stop swarmd)")
         try await node.stopSwarmd()
         try await node.fails(
             "swarmd restore /root/backup",
@@ -186,7 +186,7 @@ struct NodesBackupTests {
 
         try await cluster.renew([worker])
         try await worker.stopSwarmd()
-        let files = try await worker.sh("ls -R /var/lib/swarmd")
+        let files = try await worker.sh("ls -R /var/lib/docker/swarm")
         try await worker.sh("base64 -d > /root/backup", input: backup)
         try await worker.sh(
             "head -c 3000 /root/backup > /root/part; sed '2s/\\(.\\{99\\}\\)./\\1-/' /root/backup > /root/damaged")
@@ -196,7 +196,7 @@ struct NodesBackupTests {
             "swarmd restore /root/damaged",
             "Error: the backup /root/damaged is damaged: it is not what was written. Take another copy of it")
         try await worker.fails("swarmd restore /etc/hosts", "Error: /etc/hosts is no backup of a swarm")
-        #expect(try await worker.sh("ls -R /var/lib/swarmd") == files)
+        #expect(try await worker.sh("ls -R /var/lib/docker/swarm") == files)
         try await worker.startSwarmd()
         #expect(try await worker.sh("docker info -f '{{.Swarm.LocalNodeState}}'") == "inactive")
         try await worker.refuses(
@@ -227,7 +227,7 @@ struct NodesBackupTests {
         try await eventually("the node is the leader") { try await cluster.nodes() == ["node-1 Ready Active Leader"] }
         #expect(try await Identity(of: node) == before)
         #expect(try await node.sh("docker node inspect -f '{{json .Spec.Labels}}' node-1") == #"{"a":"b"}"#)
-        #expect(try await node.sh("ls /var/lib/swarmd | grep -c restored- || true") == "0")
+        #expect(try await node.sh("ls /var/lib/docker/swarm | grep -c restored- || true") == "0")
     }
 }
 

@@ -55,7 +55,7 @@ struct NodesClockTests {
         for host in cluster.hosts { try await host.sh("echo +100d >/run/clock") }
         for host in cluster.hosts {
             try await eventually("\(host.name) has a new certificate", within: .seconds(120)) {
-                let end = try await host.sh("openssl x509 -noout -enddate -in /var/lib/swarmd/certificates/swarm-node.crt")
+                let end = try await host.sh("openssl x509 -noout -enddate -in /var/lib/docker/swarm/certificates/swarm-node.crt")
                 return try await host.sh("test $(date -d '\(end.dropFirst(9))' +%s) -gt $(date -d '100 days' +%s) && echo new")
                     == "new"
             }

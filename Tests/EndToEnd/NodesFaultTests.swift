@@ -176,7 +176,7 @@ struct NodesFaultTests {
         try await cluster.powerOn([cluster[2]])
         try await eventually("the other node is a worker", within: .seconds(60)) {
             let nodes = try await cluster.nodes()
-            let hasStore = try await !cluster[2].attempt("test ! -e /var/lib/swarmd/etcd").succeeded
+            let hasStore = try await !cluster[2].attempt("test ! -e /var/lib/docker/swarm/etcd").succeeded
             return !hasStore && nodes.contains("node-2 Ready Active")
         }
         #expect(try await cluster.hosts.asyncMap { try await cluster.id(of: $0) } == ids)
@@ -239,10 +239,10 @@ struct NodesFaultTests {
         let node = cluster[1]
         let writer = Writer(cluster, at: [node])
         let acknowledged = try await writer.write {
-            _ = try await node.attempt("dd if=/dev/zero of=/var/lib/swarmd/ballast bs=1M 2>/dev/null")
+            _ = try await node.attempt("dd if=/dev/zero of=/var/lib/docker/swarm/ballast bs=1M 2>/dev/null")
             // The store preallocates log space. It keeps everything it still acknowledges, and may stop afterwards.
             try await Task.sleep(for: .seconds(2))
-            try await node.sh("rm /var/lib/swarmd/ballast")
+            try await node.sh("rm /var/lib/docker/swarm/ballast")
         }
         try await writer.expectAllKept(acknowledged)
     }

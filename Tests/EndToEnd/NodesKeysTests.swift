@@ -9,7 +9,7 @@ struct NodesKeysTests {
         let cluster = try await Cluster(orchestrator, managers: 3)
         let thief = cluster[3]
         try await thief.sh("cp -r /run/swarmd/peer /tmp/peer")
-        let old = try await thief.sh("cat /var/lib/swarmd/certificates/swarm-data-key.secret")
+        let old = try await thief.sh("cat /var/lib/docker/swarm/certificates/swarm-data-key.secret")
         /// Reads from and writes to the port of a manager's store.
         func attempts(on host: Host) async throws -> [Bool] {
             let call =
@@ -29,10 +29,10 @@ struct NodesKeysTests {
                 return try await thief.sh("\(call) 2>&1 || :").contains(" alert ")
             }
             #expect(try await attempts(on: host) == [false, false])
-            #expect(try await host.sh("head -c 120 /var/lib/swarmd/certificates/swarm-data-key.secret") != old.prefix(120))
+            #expect(try await host.sh("head -c 120 /var/lib/docker/swarm/certificates/swarm-data-key.secret") != old.prefix(120))
         }
         // The worker itself has forgotten them.
-        #expect(try await !thief.attempt("ls /var/lib/swarmd/certificates/*.secret").succeeded)
+        #expect(try await !thief.attempt("ls /var/lib/docker/swarm/certificates/*.secret").succeeded)
         // It may become a manager again.
         try await cluster[1].sh("docker node promote node-3")
         try await eventually("the node is a manager", within: .seconds(40)) {

@@ -155,7 +155,7 @@ extension Host {
 
     /// Replaces the certificate of this host's store with an expired one.
     fileprivate func expireStoreCertificate() async throws {
-        let file = "/var/lib/swarmd/certificates/swarm-store-peer.secret"
+        let file = "/var/lib/docker/swarm/certificates/swarm-store-peer.secret"
         let (begin, end) = ("-----BEGIN SWARM SECRET-----\n", "-----END SWARM SECRET-----\n")
         let text = try await sh("cat \(file)")
         let body = text.split(separator: "\n").filter { !$0.hasPrefix("-----") }.joined()

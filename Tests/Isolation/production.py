@@ -7,6 +7,7 @@ import struct
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from functools import partial
 from typing import TypeVar
 
 from harness import sh
@@ -41,7 +42,7 @@ class Production:
         for namespace in ("office", "internet"):
             self._start(self._capture, inside(namespace, lambda: socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(0x0800))))
         for port in (ENGINE, DATABASE, MAIL):
-            self._start(self._greet, inside("office", lambda port=port: socket.create_server((OFFICE, port))))
+            self._start(self._greet, inside("office", partial(socket.create_server, (OFFICE, port))))
         self._start(self._greet, inside("internet", lambda: socket.create_server((INTERNET, 443))))
         self._start(self._greet, socket.create_server(("0.0.0.0", CACHE)))
         names = inside("office", lambda: socket.socket(type=socket.SOCK_DGRAM))

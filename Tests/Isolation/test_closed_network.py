@@ -31,7 +31,7 @@ def test_a_trial_reaches_exactly_what_is_allowed(production: Production) -> None
     # The host has looked up the allowed name.
     assert production.questions == {"mail.office.example"}
     assert production.take() == {f"{OFFICE}:{DATABASE}", f"{OFFICE}:{MAIL}", f"host:{CACHE}", f"{OFFICE}:53"}
-    assert f"refused connections to {OFFICE}:2375, {OFFICE}:53, api.public.example. " in output
+    assert "refused connections to api.public.example, mail.office.example:2375, mail.office.example:53. " in output
 
 
 def test_the_internet_is_not_the_office(production: Production) -> None:

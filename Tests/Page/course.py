@@ -19,6 +19,7 @@ LESSONS = os.environ.get("LESSONS", "").split() or re.findall(r"^([a-z0-9-]+) +\
 NEED_VIRTUAL_MACHINES = {"shared-volumes"}
 if os.environ.get("MACHINE_LIGHT") != "0":
     LESSONS = [lesson for lesson in LESSONS if lesson not in NEED_VIRTUAL_MACHINES]
+LIGHT = [] if os.environ.get("MACHINE_LIGHT") == "0" else ["--light"]
 SEED = int(os.environ.get("SEED") or os.environ.get("SWARMLAB_FIRST_SEED") or 1)
 
 
@@ -28,7 +29,7 @@ def test_a_student_can_do_the_lesson(page: Page, lesson: str, tmp_path: Path, mo
     monkeypatch.chdir(tmp_path)
     port = str(20000 + zlib.crc32(lesson.encode()) % 1000)
     try:
-        output = lab("class", "up", lesson, "--students", "1", "--address", "127.0.0.1", "--port", port, "--overcommit")
+        output = lab("class", "up", lesson, "--students", "1", "--address", "127.0.0.1", "--port", port, "--overcommit", *LIGHT)
         address, key = re.findall(r"(https://\S+) with key (\S+)", output)[0]
         with loading(page):
             page.goto(f"{address}/#{key}")

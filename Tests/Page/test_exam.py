@@ -24,7 +24,7 @@ def test_an_exam_gives_points_for_what_a_student_did_alone(
 ) -> None:
     monkeypatch.chdir(tmp_path)
     sections = [f"{FOLDER}/exam.yaml:2-4", f"{FOLDER}/puzzles.yaml", f"{FOLDER}/puzzles.yaml"]
-    options = ["--students", "Ada,Bob", "--address", "127.0.0.1", "--port", "8444", "--overcommit", "--language", "en"]
+    options = ["--students", "Ada,Bob", "--address", "127.0.0.1", "--port", "8444", "--overcommit", "--light", "--language", "en"]
     try:
         address, key = re.findall(r"\(Ada\) can begin at (https://\S+) with key (\S+)", lab("class", "up", "--exam", *sections, *options))[
             0

@@ -13,7 +13,7 @@ INTEGRATIONS = Path(__file__).resolve().parents[2] / "integrations"
 # Installs nothing, and answers `lab advise` with $ADVICE. The runs use light machines, and report the job's choice.
 STAND_INS = r"""
 gh() { :; }
-sudo() { [[ $1 == --preserve-env=* ]] || return 0; shift 3; [[ $1 != env ]] || shift 2; "$@"; }
+sudo() { [[ $* != *-env* && $* != *' lab '* ]]; }
 lab() {
     case $1 in
     --version) echo 0.1.0 ;;

@@ -40,7 +40,7 @@ runs:
         packages=$(mktemp -d)
         gh release download "${release[@]}" --repo "$REPOSITORY" --dir "$packages" --pattern "*_$(dpkg --print-architecture).deb"
         sudo apt-get update --quiet
-        sudo apt-get install --yes --quiet "$packages"/*.deb libvirt-daemon-driver-lxc acl
+        sudo apt-get install --yes --quiet "$packages"/*.deb acl
         # The user of this job can use sudo anyway. Debian's libvirt asks polkit, which looks the group up. Ubuntu's relies on the
         # socket's permissions, where the group would only count after another login.
         sudo usermod --append --groups libvirt "$(id -un)"

@@ -24,31 +24,25 @@
             "https://github.com/swarmlab/swarmlab/releases/download/v$SWARMLAB_VERSION/${name}_${SWARMLAB_VERSION}_$(dpkg --print-architecture).deb"
         done
         sudo apt-get update --quiet
-        sudo apt-get install --yes --quiet "$packages"/*.deb libvirt-daemon-driver-lxc
+        sudo apt-get install --yes --quiet "$packages"/*.deb acl
         rm -r "$packages"
       fi
       id -Gn "$(id -un)" | grep -qw libvirt || sudo usermod --append --groups libvirt "$(id -un)"
-    # The job's own login may be older than the membership in the group. Not every system has sg, and sudo-rs keeps only named variables.
-    # Each list of commands defines the function, because a job may replace any of them.
-    - &as_member |
-      as_member() {
-        sudo --preserve-env="$(compgen -e | grep -vxE 'PATH|SUDO_.*' | paste -sd,)" --user "$(id -un)" env PATH="$PATH" "$@"
-      }
+      # The job's login may be older than the membership in that group. lab does not run through sudo, whose log would get the job's tokens.
+      [ -w /run/libvirt/libvirt-sock ] || sudo setfacl --modify "user:$(id -u):rw" /run/libvirt/libvirt-sock
     - |
       if [ -n "${MACHINE_LIGHT:-}" ]; then
         echo "Swarmlab follows MACHINE_LIGHT=$MACHINE_LIGHT"
       else
-        kind=$(as_member lab advise)
+        kind=$(lab advise)
         echo "Swarmlab uses $kind machines on this runner; MACHINE_LIGHT=0 chooses virtual ones, and 1 light ones"
         if [ "$kind" = light ]; then export MACHINE_LIGHT=1; else export MACHINE_LIGHT=0; fi
       fi
   script:
-    - *as_member
-    - as_member lab run "$LAB" --artifacts swarmlab --junit swarmlab/results.xml $LAB_OPTIONS
+    - lab run "$LAB" --artifacts swarmlab --junit swarmlab/results.xml $LAB_OPTIONS
   after_script:
     # No later job has this instance, so none would remove its machines.
-    - *as_member
-    - if [ "$CI_JOB_STATUS" = canceled ]; then as_member lab down "$LAB"; fi
+    - if [ "$CI_JOB_STATUS" = canceled ]; then lab down "$LAB"; fi
   artifacts:
     when: always
     paths: [swarmlab]
@@ -61,9 +55,8 @@
   variables:
     STACK: compose.yaml
   script:
-    - *as_member
     - mkdir -p swarmlab
-    - as_member lab try $STACK --survive --output swarmlab --junit swarmlab/results.xml --summary swarmlab/survive.md $LAB_OPTIONS
+    - lab try $STACK --survive --output swarmlab --junit swarmlab/results.xml --summary swarmlab/survive.md $LAB_OPTIONS
   # lab try removes its machines when it is interrupted.
   after_script: []
   artifacts:

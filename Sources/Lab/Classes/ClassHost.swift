@@ -1,4 +1,5 @@
 import Foundation
+import LabCore
 import LabFile
 import LabHosts
 import MachineCore
@@ -75,14 +76,19 @@ public struct ClassHost: Sendable {
         return try await !run("grep -Ehs '\(listener)' /proc/net/tcp /proc/net/tcp6 || :").isEmpty
     }
 
-    /// Makes a lab file and everything beside it available there.
+    /// Makes a lab file and the files that it names available there.
     ///
-    /// - Parameter warn: receives a sentence for each file of the host that has to make way.
+    /// - Parameters:
+    ///   - further: other files and folders to send.
+    ///   - warn: receives a sentence for each file of the host that has to make way.
     /// - Returns: the path of the lab file there.
-    public func send(_ lab: URL, warn: @escaping @Sendable (String) -> Void = { _ in }) async throws -> String {
+    public func send(_ lab: URL, with further: [URL], warn: @escaping @Sendable (String) -> Void = { _ in }) async throws
+        -> String
+    {
         guard let connection else { return lab.path }
         let remote = try await RemoteLab(connection, folder: lab.deletingLastPathComponent(), environment: [:], warn: warn)
-        return try await remote.path(of: lab)
+        let named = NamedFiles(of: try TopologyReader.read(file: lab).topology, file: lab).all
+        return try await remote.path(of: lab, needing: named + further)
     }
 
     /// Tells the host what to do, and starts `lab class serve` if it does not run.

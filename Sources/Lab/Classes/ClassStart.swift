@@ -14,6 +14,8 @@ package struct ClassStart {
     package var addresses: [String] = []
     package var hasNewCertificate = false
     package var overcommits = false
+    /// Files and folders that remote hosts get besides those that the lab names.
+    package var furtherFiles: [URL] = []
 
     package init(_ director: ClassDirector, lab: Topology, choosesLight: @escaping (ClassHost) async throws -> Bool) {
         (self.director, topology, self.choosesLight) = (director, lab, choosesLight)
@@ -78,12 +80,12 @@ package struct ClassStart {
                 throw LabError("another program or class listens on port \(plan.port) of \(name); choose another one with --port")
             }
             let isLight = if let known { plan.hosts[known].isLight } else { try await choosesLight(host) }
-            let path = try await host.send(URL(filePath: plan.lab), warn: director.trainer.warn)
+            let path = try await host.send(URL(filePath: plan.lab), with: furtherFiles, warn: director.trainer.warn)
             var (exam, sent) = (plan.exam, [plan.lab: path])
             for (index, section) in (plan.exam?.sections ?? []).enumerated() {
                 let copy =
                     if let copy = sent[section.lab] { copy } else {
-                        try await host.send(URL(filePath: section.lab), warn: director.trainer.warn)
+                        try await host.send(URL(filePath: section.lab), with: furtherFiles, warn: director.trainer.warn)
                     }
                 exam?.sections[index].lab = copy
                 sent[section.lab] = copy

@@ -43,7 +43,25 @@ struct ComposeFile {
             var documents: [Node] = []
             while let node = try parser.nextRoot() { documents.append(node) }
             return documents.filter { $0.scalar?.string != "" }
-        } catch { throw LabError("\(url.path) is not YAML: \(error)") }
+        } catch {
+            guard let (line, cause) = overlookedMistake(in: text) else { throw LabError("\(url.path) is not YAML: \(error)") }
+            throw LabError("\(url.path):\(line): \(cause)")
+        }
+    }
+
+    /// Finds a mistake that copying makes, and that the parser's message does not name. Docker refuses these, too.
+    private static func overlookedMistake(in text: String) -> (line: Int, cause: String)? {
+        for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
+            let indentation = line.prefix { $0.isWhitespace || $0 == "-" }
+            if line.hasPrefix("```") { return (index + 1, "this line is a code fence of Markdown: remove it") }
+            if indentation.contains("\t") {
+                return (index + 1, "there is a tab in the indentation of this line: replace it by spaces")
+            }
+            if indentation.contains("\u{A0}") || line.contains(":\u{A0}") {
+                return (index + 1, "there is a no-break space in this line: replace it by an ordinary space")
+            }
+        }
+        return nil
     }
 
     private mutating func value(of node: Node, at path: [String]) throws -> ComposeValue {

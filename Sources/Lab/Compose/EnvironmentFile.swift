@@ -2,7 +2,12 @@ import Foundation
 import LabFile
 
 /// Reads `.env` and the files of `env_file`, as `docker compose` does.
-enum EnvironmentFile {
+package enum EnvironmentFile {
+    /// Returns the variables of a folder's `.env`; none if that is missing or invalid.
+    package static func variables(in folder: URL) -> [String: String] {
+        (try? read(folder.appending(path: ".env"), outer: [:])) ?? [:]
+    }
+
     /// - Parameters:
     ///   - outer: the variables to which values refer, before those of the file itself.
     ///   - isRaw: leaves quotes and dollar signs in the values.

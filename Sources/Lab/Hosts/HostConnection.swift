@@ -181,7 +181,11 @@ public struct HostConnection: Sendable {
     func send(_ files: [String], in folder: URL, to script: String) async throws -> String {
         let receive = command(script)
         var pipe = Command(
-            "bash", ["-c", #"set -o pipefail; tar -C "$0" --null --files-from=- -czf - | "$@""#, folder.path, receive.executable])
+            "bash",
+            [
+                "-c", #"set -o pipefail; tar -C "$0" --no-recursion --null --files-from=- -czf - | "$@""#, folder.path,
+                receive.executable,
+            ])
         pipe.arguments += receive.arguments
         pipe.input = Data(files.joined(separator: "\0").utf8)
         do { return try await pipe.output() } catch CommandError.failed(_, _, let message) {

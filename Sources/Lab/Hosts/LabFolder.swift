@@ -1,64 +1,70 @@
 import Crypto
 import Foundation
+import LabFile
 
-/// A folder with lab files and everything that they use, which goes to another computer.
+/// The files of one folder that go to another computer.
 struct LabFolder {
     let folder: URL
+    /// The paths that are needed, relative to the folder. The host's copy loses what is missing within them, and keeps all else.
+    let scopes: [String]
     /// The files to send, relative to the folder.
-    let files: [String]
-    /// True if only some files are sent, because the folder is too large, or the user's home.
-    let isPartial: Bool
+    private(set) var files: [String] = []
 
+    /// The limits for the content of one needed folder. A file that is needed itself has none.
     static let maxSize: Int64 = 100 << 20
     static let maxFiles = 10_000
 
     /// - Parameters:
-    ///   - named: files that have to be sent in any case, relative to the folder.
+    ///   - needed: files and folders, which need not exist. Those outside of the folder are left out.
     ///   - home: the user's home folder, which has private files beside the lab.
-    init(_ folder: URL, named: [String], home: URL) {
+    /// - Throws: ``LabError`` if a needed folder is too large, or the home.
+    init(_ folder: URL, needed: [URL], home: URL) throws {
         self.folder = folder
-        let path = folder.standardizedFileURL.path
-        let isHome = path == home.standardizedFileURL.path || path == "/"
-        let all = isHome ? nil : Self.allFiles(in: folder)
-        isPartial = all == nil
-        files = all ?? Set(named + Self.labFiles(in: folder)).sorted()
+        let roots = [folder.standardizedFileURL.path, folder.resolvingSymlinksInPath().path]
+        // A link is of no use without its target.
+        let paths = needed.flatMap { [$0.standardizedFileURL.path, $0.resolvingSymlinksInPath().path] }
+        scopes = Set(paths.compactMap { path in roots.lazy.compactMap { Self.path(path, inside: $0) }.first }).sorted()
+        var found: Set<String> = []
+        for scope in scopes { found.formUnion(try content(of: scope, home: home)) }
+        files = found.sorted()
     }
 
-    private init(_ folder: URL, files: [String]) {
-        self.folder = folder
-        self.files = files
-        isPartial = true
+    private static func path(_ path: String, inside root: String) -> String? {
+        guard path != root else { return "." }
+        let prefix = root.hasSuffix("/") ? root : root + "/"
+        return path.hasPrefix(prefix) ? String(path.dropFirst(prefix.count)) : nil
     }
 
-    /// The same folder with a single file.
-    func only(_ file: String) -> LabFolder { LabFolder(folder, files: [file]) }
-
-    /// Returns nil beyond the limits.
-    private static func allFiles(in folder: URL) -> [String]? {
+    private func content(of scope: String, home: URL) throws -> [String] {
+        let start = folder.appending(path: scope).standardizedFileURL
+        guard let type = try? FileManager.default.attributesOfItem(atPath: start.path)[.type] as? FileAttributeType else {
+            return []
+        }
+        guard type == .typeDirectory else { return [scope] }
+        let refusal = LabError(
+            "\(start.path) does not go to another computer, because it is your home, or has more than \(Self.maxSize >> 20) MiB or "
+                + "\(Self.maxFiles) files: name a smaller folder")
+        guard Self.path(home.standardizedFileURL.path, inside: start.path) == nil else { throw refusal }
         var size: Int64 = 0
-        var files: [String] = []
-        guard let all = FileManager.default.enumerator(atPath: folder.path) else { return [] }
-        while let path = all.nextObject() as? String {
-            if path == ".git" || path.hasSuffix("/.git") { all.skipDescendants() }
-            guard let type = all.fileAttributes?[.type] as? FileAttributeType,
-                type == .typeRegular || type == .typeSymbolicLink, !path.hasSuffix(".git")
+        // An empty folder has to exist there, too.
+        var files = [scope]
+        let all = FileManager.default.enumerator(atPath: start.path)
+        while let path = all?.nextObject() as? String {
+            if path == ".git" || path.hasSuffix("/.git") { all?.skipDescendants() }
+            guard let type = all?.fileAttributes?[.type] as? FileAttributeType, type == .typeRegular || type == .typeSymbolicLink,
+                !path.hasSuffix(".git")
             else { continue }
-            size += (all.fileAttributes?[.size] as? Int64) ?? 0
-            files.append(path)
-            guard size <= maxSize, files.count <= maxFiles else { return nil }
+            size += (all?.fileAttributes?[.size] as? Int64) ?? 0
+            files.append(scope == "." ? path : "\(scope)/\(path)")
+            guard size <= Self.maxSize, files.count <= Self.maxFiles else { throw refusal }
         }
-        return files.sorted()
-    }
-
-    private static func labFiles(in folder: URL) -> [String] {
-        ((try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []).filter { name in
-            name == "lab.yaml" || name == "lab.yml" || name.hasSuffix(".lab.yaml") || name.hasSuffix(".lab.yml")
-        }
+        return files
     }
 
     /// Changes when one of the files does.
     var digest: String {
         var hash = SHA256()
+        hash.update(data: Data(scopes.joined(separator: "\0").utf8))
         for file in files {
             let attributes = try? FileManager.default.attributesOfItem(atPath: folder.appending(path: file).path)
             let size = attributes?[.size] as? Int64 ?? 0

@@ -2,7 +2,7 @@ import Foundation
 import LabFile
 import Processes
 
-/// Runs `lab` on another computer as if it were here: with the files of the current folder, its output and its exit status.
+/// Runs `lab` on another computer as if it were here: with the files that it needs, its output and its exit status.
 public struct RemoteLab: Sendable {
     public let connection: HostConnection
     /// The version of Swarmlab on the host; nil if it has none.
@@ -50,8 +50,6 @@ public struct RemoteLab: Sendable {
     public struct Call: Sendable {
         /// Runs `lab` in the copy of the folder.
         public var script: String
-        /// Why some files were not sent; nil if all were.
-        public var note: String?
         /// The name of a file with the process ID.
         fileprivate var id: String
         fileprivate var copy: String
@@ -60,28 +58,30 @@ public struct RemoteLab: Sendable {
 
     private static func script(_ arguments: [String]) -> String { ShellScript(PackageResources.uploads_sh).text(with: arguments) }
 
-    /// Sends the files that a command can use.
+    /// Sends the files that a command needs.
     ///
     /// - Parameters:
     ///   - words: the arguments of `lab`.
     ///   - reads: those that may name files of this computer.
+    ///   - needed: the files that these name in turn, and others that no argument names.
     ///   - writes: the files and folders to fetch afterwards.
-    public func prepare(_ words: [String], reads: [String], writes: [String]) async throws -> Call {
+    public func prepare(_ words: [String], reads: [String], needed: [URL], writes: [String]) async throws -> Call {
         // The paths there, by those here.
         var paths: [String: String] = [:]
-        var (named, copies) = ([String](), [URL: String]())
+        let present = reads.filter { !$0.isEmpty && FileManager.default.fileExists(atPath: url($0).path) }
+        let needed = needed + present.map(url)
+        var copies: [URL: String] = [:]
         for path in writes {
             guard let inside = pathInFolder(path) else {
                 throw LabError("\(path): with --host, results can only go to the current folder; name a path in it")
             }
             paths[path] = inside
         }
-        for path in reads where !path.isEmpty && FileManager.default.fileExists(atPath: url(path).path) {
-            if let inside = pathInFolder(path), inside != "." {
-                named.append(inside)
+        for path in present {
+            if let inside = pathInFolder(path) {
                 paths[path] = path.hasPrefix("/") ? inside : path
             } else {
-                paths[path] = try await send(url(path), &copies)
+                paths[path] = try await send(url(path), with: needed, &copies)
             }
         }
         // A path can follow the name of an option, that of a secret, or both.
@@ -95,18 +95,14 @@ public struct RemoteLab: Sendable {
             let elements = word.components(separatedBy: ",")
             return moved(word) ?? elements.map { moved($0) ?? $0 }.joined(separator: ",")
         }
-        let folder = LabFolder(folder, named: named, home: home)
-        try await send(folder, isNeeded: !named.isEmpty)
+        let folder = try LabFolder(folder, needed: needed, home: home)
+        try await send(folder)
         let values = Self.variables.compactMap { name in environment[name].map { "\(name)=\($0)" } }
         let (id, results) = (".\(UUID().uuidString)", writes.compactMap(pathInFolder).map { "./\($0)" })
         let script = Self.script(
             ["run", folder.copyName, id, results.isEmpty ? "no" : "yes", "env", "LAB_HOST=localhost"] + values + ["lab"]
                 + arguments)
-        let note =
-            folder.isPartial && !named.isEmpty
-            ? "Only \(folder.files.joined(separator: ", ")) went to \(connection.host): \(folder.folder.path) is your home, or has more than "
-                + "\(LabFolder.maxSize >> 20) MB. Put the lab into a folder of its own to send everything that it uses" : nil
-        return Call(script: script, note: note, id: id, copy: folder.copyName, results: results)
+        return Call(script: script, id: id, copy: folder.copyName, results: results)
     }
 
     /// Copies new files that the command was asked for, such as reports, and forgets the call.
@@ -128,36 +124,33 @@ public struct RemoteLab: Sendable {
         return path == folder.path ? "." : path.hasPrefix(folder.path + "/") ? String(path.dropFirst(folder.path.count + 1)) : nil
     }
 
-    /// Sends a lab file with everything beside it.
+    /// Sends a lab file with the files that it needs.
     ///
     /// - Returns: its path on the host.
-    package func path(of lab: URL) async throws -> String {
+    package func path(of lab: URL, needing files: [URL]) async throws -> String {
         var copies: [URL: String] = [:]
-        return try await send(lab, &copies)
+        return try await send(lab, with: [lab] + files, &copies)
     }
 
     private var home: URL { environment["HOME"].map { URL(filePath: $0) } ?? FileManager.default.homeDirectoryForCurrentUser }
 
-    /// Sends a file outside of the current folder. Lab files can use others beside them.
-    private func send(_ path: URL, _ copies: inout [URL: String]) async throws -> String {
+    /// Sends a file outside of the current folder, with the needed ones beside and below it.
+    private func send(_ path: URL, with needed: [URL], _ copies: inout [URL: String]) async throws -> String {
         let parent = path.deletingLastPathComponent()
         if copies[parent] == nil {
-            var files = LabFolder(parent, named: [path.lastPathComponent], home: home)
-            if !["yaml", "yml"].contains(path.pathExtension.lowercased()) { files = files.only(path.lastPathComponent) }
-            try await send(files, isNeeded: true)
+            let files = try LabFolder(parent, needed: needed, home: home)
+            try await send(files)
             copies[parent] = files.copyName
         }
         return "\(uploads)/\(copies[parent] ?? "")/\(path.lastPathComponent)"
     }
 
-    /// Sends a folder, unless the host has it already.
-    private func send(_ folder: LabFolder, isNeeded: Bool) async throws {
-        guard
-            isNeeded || folder.files.contains(where: { $0.lowercased().hasSuffix(".yaml") || $0.lowercased().hasSuffix(".yml") })
-        else { return }
+    /// Sends files, unless the host has them already.
+    private func send(_ folder: LabFolder) async throws {
+        guard !folder.files.isEmpty else { return }
         let digest = folder.digest
         guard copies[folder.copyName[...]] != digest[...] else { return }
-        let script = ShellScript(PackageResources.copy_sh).text(with: [uploads, folder.copyName, digest])
+        let script = ShellScript(PackageResources.copy_sh).text(with: [uploads, folder.copyName, digest] + folder.scopes)
         for path in try await connection.send(folder.files, in: folder.folder, to: script).nonEmptyLines {
             warn("A file has changed both here and on \(connection.host). The host's version is now \(path.printableLine)")
         }

@@ -31,8 +31,12 @@ package struct SurvivalRun: Sendable {
         if let wish = options.probes.first(where: { wish in wish.service != nil && !services.contains { $0.name == wish.service }
         }) {
             throw LabError(
-                "--probe \(wish.text): the stack has no such service, only \(services.map(\.name).prefix(20).joined(separator: ", "))"
+                "--probe \(options.secrets(of: stack).masking(wish.text)): the stack has no such service, only \(services.map(\.name).prefix(20).joined(separator: ", "))"
             )
+        }
+        let secrets = options.secrets(of: stack)
+        self.labs.events = { event in
+            if case .note(let text) = event { labs.events(.note(secrets.masking(text))) } else { labs.events(event) }
         }
         self.labs.orchestrator = labs.orchestrator ?? (labs.isLight && !LightMachines.canPublishWithEngine ? .swarmd : .engine)
     }

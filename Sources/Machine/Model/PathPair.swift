@@ -6,6 +6,8 @@ public struct PathPair: Sendable, Equatable, Codable, CustomStringConvertible {
     public private(set) var guest: String
     /// Nil for a folder that the machine can change, as in the files of former releases.
     private var readOnly: Bool?
+    /// True if locks hold within each machine; nil if they are refused.
+    private var localLocks: Bool?
     /// True if the user has ended ``guest`` with a slash.
     private var endsWithSlash = false
 
@@ -13,17 +15,20 @@ public struct PathPair: Sendable, Equatable, Codable, CustomStringConvertible {
         case host = "HostPath"
         case guest = "GuestPath"
         case readOnly = "ReadOnly"
+        case localLocks = "LocalLocks"
     }
 
     /// The home folder of the user who logs in to machines.
     package static let home = "/home/docker"
 
-    /// Parses `HOST:GUEST`, perhaps with `:ro` or `:rw`. As in docker-machine, the second path may lack its first slash. `HOST` alone has
+    /// Parses `HOST:GUEST`, perhaps with options such as `:ro,local-locks`. As in docker-machine, the second path may lack its first slash. `HOST` alone has
     /// the same path in the machine.
     public init(_ text: String) throws(MachineError) {
-        let mode = text.firstMatch(of: #/:(ro|rw)$/#)
+        let mode = text.firstMatch(of: #/(?::(?:ro|rw|local-locks))(?:[:,](?:ro|rw|local-locks))?$/#)
         let paths = text[..<(mode?.range.lowerBound ?? text.endIndex)]
-        readOnly = mode?.1 == "ro" ? true : nil
+        let options = mode?.0.split { $0 == ":" || $0 == "," } ?? []
+        readOnly = options.contains("ro") ? true : nil
+        localLocks = options.contains("local-locks") ? true : nil
         let colon = paths.lastIndex(of: ":")
         host = String(paths[..<(colon ?? paths.endIndex)])
         let place = colon.map { paths[$0...].dropFirst().replacing(#/^(~|~docker|\$HOME|\$\{HOME\})(?=/|$)/#, with: Self.home) }
@@ -32,7 +37,7 @@ public struct PathPair: Sendable, Equatable, Codable, CustomStringConvertible {
             !text.unicodeScalars.contains(where: { $0.value < 32 })
         else { throw .failed("\"\(text.printable)\" is not of the form HOST:GUEST, such as ./site:/srv/site") }
         guard !host.contains(":/") else {
-            throw .failed("\"\(text)\" has more than the two parts of HOST:GUEST: only ro or rw can follow them")
+            throw .failed("\"\(text)\" has more than the two parts of HOST:GUEST: only ro, rw or local-locks can follow them")
         }
         guard place?.hasPrefix("~") != true, place?.hasPrefix("$") != true else {
             throw .failed("the second path of \"\(text)\" can begin with ~ or $HOME, but no other name is replaced: write it out")
@@ -42,8 +47,11 @@ public struct PathPair: Sendable, Equatable, Codable, CustomStringConvertible {
     }
 
     public var isReadOnly: Bool { readOnly == true }
+    public var hasLocalLocks: Bool { localLocks == true }
 
-    public var description: String { (guest.isEmpty ? host : "\(host):\(guest)") + (isReadOnly ? ":ro" : "") }
+    public var description: String {
+        (guest.isEmpty ? host : "\(host):\(guest)") + (isReadOnly ? ":ro" : "") + (hasLocalLocks ? ":local-locks" : "")
+    }
 
     /// Returns the pair with absolute paths. That of this computer has no links.
     public func resolved(in folder: URL) -> PathPair {

@@ -38,7 +38,7 @@ import SwarmSupport
 /// after its request has timed out.
 public actor ClusterNode {
     public struct Configuration: Sendable {
-        /// Directory for persistent state, such as `/var/lib/swarmd`.
+        /// Directory for persistent state, such as `/var/lib/docker/swarm`.
         public var stateDirectory: String
         /// Directory for runtime files, cleared on reboot, such as `/run/swarmd`.
         public var runDirectory: String

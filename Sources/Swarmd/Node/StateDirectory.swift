@@ -7,7 +7,7 @@ import SwarmSecurity
 /// The folder with a node's persistent state, and this process's lock on it.
 ///
 /// Docker's manual backs up, restores and resets a node through the folder `swarm` of the engine, while the engine is stopped. The state
-/// is therefore in that folder, and `path` is a link to it, through which former releases find it, too.
+/// is therefore in that folder, and `path` is a link to it.
 public actor StateDirectory {
     private let path: String
     private let dataRoot: (@Sendable () -> String?)?

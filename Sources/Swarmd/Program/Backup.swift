@@ -10,7 +10,7 @@ struct Directories: ParsableArguments {
     var runDir = "/run/swarmd"
 
     var configuration: ClusterNode.Configuration {
-        ClusterNode.Configuration(stateDirectory: stateDir, runDirectory: runDir)
+        ClusterNode.Configuration(stateDirectory: StateLink(for: stateDir).path, runDirectory: runDir)
     }
 }
 

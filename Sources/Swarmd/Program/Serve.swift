@@ -49,11 +49,14 @@ struct Serve: AsyncParsableCommand {
         let log = logger
         try FileManager.default.createDirectory(
             atPath: directories.runDir, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
-        let directory = StateDirectory(directories.stateDir, isInEngineFolder: stateInEngineDir)
+        let link = StateLink(for: directories.stateDir)
+        let path = stateInEngineDir ? try link.take() : link.path
+        let directory = StateDirectory(path, isInEngineFolder: stateInEngineDir)
         do { try await directory.open() } catch { throw ValidationError("\(error)") }
         let group = Self.group
         let engine = EngineDescription(socket: engineSocket, group: group)
         var settings = directories.configuration
+        settings.stateDirectory = path
         settings.engineSocket = engineSocket
         settings.certificatesLink = linkCertificates
         settings.openedDirectory = directory
@@ -68,7 +71,7 @@ struct Serve: AsyncParsableCommand {
                 }),
             backend: node, logger: log, group: group)
         let metrics = MetricsProxy(for: node, group: group, logger: log)
-        try await withTaskExecutorPreference(Self.executor) { try await Self.serve(gateway, metrics, for: node) }
+        try await withTaskExecutorPreference(Self.executor) { try await Self.serve(gateway, metrics, for: node, link: link) }
     }
 
     // Never shut down, as tasks may still run when the process ends.
@@ -78,13 +81,19 @@ struct Serve: AsyncParsableCommand {
     /// The path of the running program. It changes when an upgrade moves or deletes that file.
     private static var programPath: String? { try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe") }
 
-    private static func serve(_ gateway: Gateway, _ metrics: MetricsProxy, for node: ClusterNode) async throws {
+    private static func serve(_ gateway: Gateway, _ metrics: MetricsProxy, for node: ClusterNode, link: StateLink) async throws {
         let stop = StopSignals()
         let pathAtStart = programPath
         await node.resume()
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { await node.run() }
-            tasks.addTask { try await gateway.run { _ in ServiceManager.notify("READY=1") } }
+            tasks.addTask {
+                try await gateway.run { _ in
+                    // The next start tries again.
+                    try? link.finish()
+                    ServiceManager.notify("READY=1")
+                }
+            }
             tasks.addTask { await metrics.run() }
             tasks.addTask {
                 await stop.wait()

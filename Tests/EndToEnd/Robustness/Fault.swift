@@ -40,7 +40,7 @@ struct Fault: CustomStringConvertible {
         case .separatedHosts: try await Environment.run(["partition", all[0].name, all[1].name])
         case .muteHost: try await Environment.run(["partition", "--one-way", all[0].name, "rest"])
         case .deafHost: try await Environment.run(["partition", "--one-way", "rest", all[0].name])
-        case .fullDisk: try await onHosts("dd if=/dev/zero of=/var/lib/swarmd/ballast bs=1M 2>/dev/null || true")
+        case .fullDisk: try await onHosts("dd if=/dev/zero of=/var/lib/docker/swarm/ballast bs=1M 2>/dev/null || true")
         // As with a slow disk, it answers late. It runs for a fifth of the time.
         case .slowStore:
             try await onHosts(
@@ -59,7 +59,7 @@ struct Fault: CustomStringConvertible {
         case .pausedStore: try await onHosts("pkill -CONT -x etcd || true")
         case .noPower: try await cluster.powerOn(Array(hosts))
         case .isolatedHost, .separatedHosts, .muteHost, .deafHost: try await Environment.run(["heal"])
-        case .fullDisk: try await onHosts("rm /var/lib/swarmd/ballast")
+        case .fullDisk: try await onHosts("rm /var/lib/docker/swarm/ballast")
         case .slowStore: try await onHosts("kill $(cat /run/slow); pkill -CONT -x etcd || true")
         }
     }

@@ -18,6 +18,7 @@ import Testing
         "Student,ID,Section\n    Points Possible,,\nAnna,17,A\nBob,18,A\n\"Student, Test\",19,A",
         "Nom de l’étudiant;Groupe\nAnna;A\nBob;B",
         "Nazwisko;Adres\nAnna;anna@example.org\nBob;bob@example.org",
+        "Name,Email,Group\nAnna,anna@example.org,1\nBob,bob@example.org,3\nTotal,,4",
         "Name,Role\nAnna,Student\nBob,Participant",
         "Name,Role,Paid\nAnna,Student,No\nBob,Student,Yes",
         "identifier,github_username,name\nAnna,,\nbob,bob7,Bob",

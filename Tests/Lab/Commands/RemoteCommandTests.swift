@@ -70,6 +70,27 @@ import Testing
         #expect(refused.status == 2 && refused.errorText.contains("only go to the current folder"))
     }
 
+    @Test(arguments: [
+        (["status", "shop"], []), (["down", "x.yaml"], ["x.yaml"]), (["up", "x.yaml"], ["setup.sh", "x.yaml"]),
+        (["run", "x.yaml", "--send", "roles", "--", "sh", "check.sh"], ["check.sh", "roles/main.yml", "setup.sh", "x.yaml"]),
+        (["run", "x.yaml", "--each", "ch*.sh"], ["check.sh", "library.sh", "setup.sh", "x.yaml"]),
+        (["try", "compose.yaml"], [".env", "compose.yaml", "site/index.html"]),
+    ])
+    func `a host gets only the files that the command needs`(words: [String], expected: [String]) async throws {
+        let computers = try Computers(
+            remoteLab: "case $1 in --version) echo 0.1.0 ;; ls) ;; *) find . -type f | cut -c 3- | sort ;; esac")
+        defer { computers.end() }
+        let files = [
+            "x.yaml": "{name: x, managers: 1, defaults: {provision: {run: ./setup.sh}}}", "check.sh": ". ./library.sh",
+            "compose.yaml": "services: {web: {image: nginx, volumes: ['./site:/srv']}}", ".env": "TOKEN=canary",
+        ]
+        for (name, text) in files { try computers.write("work/\(name)", text) }
+        for name in ["setup.sh", "library.sh", "id_rsa", "playbook.yml", "roles/main.yml", "site/index.html"] {
+            try computers.write("work/\(name)", "true")
+        }
+        #expect(try await computers.lab(["--host", "big1"] + words).text.lines == expected)
+    }
+
     @Test func `the command that removes a kept trial finds its host`() async throws {
         let computers = try Computers(
             remoteLab: """

@@ -27,7 +27,7 @@ import Testing
     /// Returns the names of the files that had to make way.
     @discardableResult
     private func send(as name: String = "lab") async throws -> [String] {
-        let script = ShellScript(PackageResources.copy_sh).text(with: [root.path + "/host/uploads", name, "digest"])
+        let script = ShellScript(PackageResources.copy_sh).text(with: [root.path + "/host/uploads", name, "digest", "."])
         return try await sh(#"tar -C here -czf - . | sh -c "$1""#, script).map { URL(filePath: $0).lastPathComponent }
     }
 
@@ -37,6 +37,17 @@ import Testing
         try await sh("echo 2 >here/lab.yaml; rm 'here/out/a b' here/link; mkdir here/link; echo 2 >here/link/new")
         #expect(try await send() == [])
         #expect(try await files() == ["./lab.yaml:2", "./link/new:2"])
+    }
+
+    @Test func `a command that needs other files leaves those of earlier ones`() async throws {
+        let script = ShellScript(PackageResources.copy_sh).text(with: [
+            root.path + "/host/uploads", "lab", "other", "new", "link",
+        ])
+        try await sh(#"echo 2 >here/new; tar -C here -czf - new | sh -c "$1""#, script)
+        #expect(try await files() == ["./lab.yaml:1", "./new:2", "./out/a b:1"])
+        try await sh("rm -r here/out here/link")
+        try await send()
+        #expect(try await files() == ["./lab.yaml:1", "./new:2"])
     }
 
     @Test func `what a machine has written stays`() async throws {
@@ -83,7 +94,7 @@ import Testing
 
     @Test func `a broken archive changes nothing`() async throws {
         let before = try await files()
-        let script = ShellScript(PackageResources.copy_sh).text(with: [root.path + "/host/uploads", "lab", "other"])
+        let script = ShellScript(PackageResources.copy_sh).text(with: [root.path + "/host/uploads", "lab", "other", "."])
         await #expect(throws: CommandError.self) { try await self.sh(#"tar -C here -czf - . | head -c 60 | sh -c "$1""#, script) }
         #expect(try await files() == before)
     }

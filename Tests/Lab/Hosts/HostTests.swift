@@ -49,21 +49,23 @@ struct HostTests {
         #expect(HostReport("Welcome to big1!", of: host) == nil)
     }
 
-    @Test func `a folder goes to a host whole, except a home and large ones`() throws {
+    @Test func `only needed files go to a host, and never a whole home`() throws {
         let folder = TestFolder.path()
         defer { try? FileManager.default.removeItem(at: folder) }
         try FileManager.default.createDirectory(at: folder.appending(path: "conf/.git"), withIntermediateDirectories: true)
         for name in ["lab.yaml", "notes.txt", "conf/a.conf", "conf/.git/config", ".env"] {
             try Data(name.utf8).write(to: folder.appending(path: name))
         }
-        let whole = LabFolder(folder, named: [], home: URL(filePath: "/home/nobody"))
-        #expect(whole.files == [".env", "conf/a.conf", "lab.yaml", "notes.txt"] && !whole.isPartial)
-        let home = LabFolder(folder, named: ["notes.txt"], home: folder)
-        #expect(home.files == ["lab.yaml", "notes.txt"] && home.isPartial)
-        let before = whole.digest
-        #expect(LabFolder(folder, named: [], home: URL(filePath: "/")).digest == before)
+        func sent(_ names: String..., home: URL = URL(filePath: "/home/anna")) throws -> LabFolder {
+            try LabFolder(folder, needed: names.map { folder.appending(path: $0) }, home: home)
+        }
+        #expect(try sent("lab.yaml", "conf", "gone", "../outside").files == ["conf", "conf/a.conf", "lab.yaml"])
+        #expect(try sent("notes.txt", home: folder).files == ["notes.txt"])
+        #expect(throws: (any Error).self) { try sent(".", home: folder) }
+        let before = try sent(".").digest
+        #expect(try sent(".").digest == before)
         try Data("longer than before".utf8).write(to: folder.appending(path: "notes.txt"))
-        #expect(LabFolder(folder, named: [], home: URL(filePath: "/")).digest != before)
+        #expect(try sent(".").digest != before)
     }
 
     @Test func `the place of a lab is remembered until it is gone`() throws {

@@ -27,13 +27,13 @@ import Testing
         let help = CommandLineReader(program: "machine", version: "1", environment: [:]).programHelp
         #expect(help.contains("Examples:\n  machine create") && help.contains("\nLifecycle commands:\n  create\t"))
         let missing = CommandTable.all(program: "machine").map(\.name).filter { !help.contains("\n  \($0)\t") }
-        #expect(missing == ["share", "help"])
+        #expect(missing == ["guard", "share", "help"])
     }
 
     @Test func `every command exists and has help`() throws {
         let names = """
             active config create env inspect ip kill ls mount provision regenerate-certs restart rm scp ssh start status stop upgrade \
-            url version help doctor console set completion image registry suspend resume share
+            url version help doctor console set completion image registry suspend resume share guard
             """.split(separator: " ").map(String.init)
         #expect(Set(CommandTable.all(program: "x").map(\.name)) == Set(names))
         for name in names where name != "help" {

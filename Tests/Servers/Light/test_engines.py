@@ -59,8 +59,8 @@ def test_versions_come_from_dockers_archives_and_their_digests_are_recorded(serv
         # This mirror no longer has Debian's package.
         output = sh(f"{site} MIRROR=http://127.0.0.1:{server}/gone MACHINE_CACHE_PATH=$PWD/cache machine image engine {number} || :")
         if f"{version} {platform.machine()} - " in table:
-            assert f"docker-{version}.tgz, so the download is not checked. Its SHA-256 is {digest}" in output
-            assert "docker/dockerd" in sh(f"tar -tf {output.splitlines()[-1]}")
+            assert f"docker-{version}.tgz#sha256=DIGEST" in output
+            assert not [*Path("cache/engines").glob("*.tar")]
         else:
             assert f"has the digest {digest}" in output
 

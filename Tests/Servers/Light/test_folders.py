@@ -22,6 +22,17 @@ def test_a_container_reads_and_writes_the_files_of_the_user(project: Path) -> No
         assert on("n1", "docker start box >/dev/null; docker exec box cat /data/café") == stop
 
 
+def test_locks_are_refused_unless_local_ones_are_wanted() -> None:
+    sh("mkdir shared own; machine create --share shared:/shared --share own:/own:local-locks n1")
+    record_lock = """python3 -c 'import fcntl, sys; fcntl.lockf(open(sys.argv[1], "w"), fcntl.LOCK_EX)'"""
+    for _ in ("before", "after a restart"):
+        for lock in ("flock {}/file true", record_lock + " {}/file"):
+            assert "not implemented" in on("n1", lock.format("/shared"), fails=True)
+            on("n1", lock.format("/own"))
+        assert on("n1", "echo text >/shared/file; cat /shared/file") == "text"
+        sh("machine restart n1")
+
+
 def test_wrong_folders_are_refused() -> None:
     assert "there is no such folder" in sh("machine create --share missing:/data n1", fails=True)
     assert "would hide /home/docker/.ssh" in sh("machine create --share .:/home n1", fails=True)

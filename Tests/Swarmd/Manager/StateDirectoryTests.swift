@@ -45,6 +45,20 @@ final class StateDirectoryTests {
         #expect(text(own + "/membership.json") == "member")
     }
 
+    @Test(arguments: [true, false])
+    func `the path that people archive has the state until this release runs, and then does not exist`(isMoved: Bool) async throws
+    {
+        try write("member", to: own + "/membership.json")
+        if isMoved { _ = try await opened() }
+        let link = StateLink(for: own)
+        // The second start follows a crash of the first.
+        for _ in 1...2 { try await StateDirectory(link.take()) { [root] in root + "/docker" }.open() }
+        #expect(text(own + "/membership.json") == "member")
+        try link.finish()
+        #expect((try? FileManager.default.attributesOfItem(atPath: own)) == nil)
+        #expect(text(link.path + "/membership.json") == "member" && text(engines + "/membership.json") == "member")
+    }
+
     @Test func `a deleted folder is noticed, and changes of its files are not`() async throws {
         let directory = try await opened()
         try write("member", to: own + "/membership.json")

@@ -49,6 +49,7 @@ struct StudentList {
             let identifier = rows[index].firstIndex { Self.plain($0) == "identifier" }
             rows.removeFirst(index + 1)
             rows.removeAll { $0.contains { Self.nonStudents.contains(Self.plain($0)) } }
+            if let last = rows.last, Self.isSum(last) { rows.removeLast() }
             return try rows.map { try name(in: $0, columns, identifier: identifier) }
         }
         if rows.count == 1, !first.contains("@"), rows[0].count > 2 { return rows[0] }
@@ -56,6 +57,7 @@ struct StudentList {
         if let row = rows.first(where: { $0.count(where: Self.isAddress) > 1 }) {
             throw refusal(row, "has several addresses: write one student on each line, or add a row of headings")
         }
+        if let last = rows.last, Self.isSum(last) { rows.removeLast() }
         return rows.map(Self.name)
     }
 
@@ -180,6 +182,12 @@ struct StudentList {
     private static func name(in row: [String]) -> String {
         let words = row.filter { !$0.isEmpty && !isValue($0) }
         return words.isEmpty ? row.first { !$0.isEmpty } ?? "" : words.joined(separator: " ")
+    }
+
+    /// Returns true for a row such as `Total,,4` below a table.
+    private static func isSum(_ row: [String]) -> Bool {
+        let text = row.map(plain).joined(separator: " ")
+        return text.wholeMatch(of: #/\s*(grand total|total|totale|sum|summe|gesamt|count|anzahl|somme)[\s:.,0-9]*/#) != nil
     }
 
     private static func isAddress(_ cell: String) -> Bool { cell.contains("@") }

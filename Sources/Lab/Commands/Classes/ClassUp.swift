@@ -43,14 +43,11 @@ struct ClassUp: AsyncParsableCommand {
     @Option(help: "Language of the texts, such as en or fr. (default: that of the terminal)")
     var language: String?
 
-    @Flag(
-        help: """
-            Create containers instead of virtual machines. Students can then become root on the hosts. \
-            (default: after asking, where virtual machines would be emulated; never with MACHINE_LIGHT=0)
-            """)
+    @Flag(help: "Create containers instead of virtual machines. Students can then become root on the hosts.")
     var light = false
 
     @OptionGroup var network: AllowOptions
+    @OptionGroup var sending: SendOptions
 
     @Flag(help: "Start even if the hosts have too little RAM or too few CPUs.")
     var overcommit = false
@@ -93,6 +90,7 @@ struct ClassUp: AsyncParsableCommand {
     func run() async throws {
         CommandContext.current.catchInterruptions()
         let (exam, labs) = try readLabs()
+        for found in labs where !light { try LightMachineGuard.check(found.topology, for: "students") }
         // The hosts need room for the largest.
         guard let found = labs.max(by: { ClassLab.memory(of: $0.topology) < ClassLab.memory(of: $1.topology) }) else { return }
         let name = name ?? (exam == nil ? found.topology.name : "exam")
@@ -121,6 +119,7 @@ struct ClassUp: AsyncParsableCommand {
         start.hosts = hosts?.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }.filter { !$0.isEmpty }
         start.addresses = addresses.compactMap { PageOptions.split($0)?.host }
         (start.hasNewCertificate, start.overcommits) = (certificate != nil, overcommit)
+        start.furtherFiles = sending.files
         plan = try await start.run(students: names)
         Terminal.print("Keys to print: \(try ClassSheet(plan).write(for: options.plans).path)")
         for host in plan.hosts { if let problem = await host.problemOfAddress() { Terminal.printError(problem) } }
@@ -139,25 +138,15 @@ struct ClassUp: AsyncParsableCommand {
         return (exam, labs)
     }
 
+    /// Light machines give students the host, so only `--light` chooses them.
     private func isLight(_ host: ClassHost, _ labs: [Topology]) async throws -> Bool {
-        guard !light else { return true }
-        return try await Self.chooseLight(on: host.name) {
-            guard !labs.contains(where: \.needsVirtualMachines) else { return false }
-            return try await host.run("lab class advise", within: .seconds(120)) == "light"
+        guard !light, !labs.contains(where: \.needsVirtualMachines) else { return light }
+        let isWanted = LightMachines.areWanted(in: CommandContext.current.environment)
+        if isWanted != false, try await host.run("lab class advise", within: .seconds(120)) == "light" || isWanted == true {
+            Terminal.print(
+                "\(host.name) gets virtual machines. Light ones are faster, but a student can become root of the host there: only --light chooses them."
+            )
         }
-    }
-
-    /// Decides without `--light`. Light machines give students the host, so the trainer learns that first, and in a terminal agrees.
-    static func chooseLight(on host: String, isAdvised: () async throws -> Bool) async rethrows -> Bool {
-        if let chosen = LightMachines.areWanted(in: CommandContext.current.environment) { return chosen }
-        guard try await isAdvised() else { return false }
-        Terminal.print(
-            "\(host) would have to emulate virtual machines, which is ten times slower than light machines. "
-                + "But on a light machine, a student can become root of \(host).")
-        guard let answer = CommandContext.current.ask("Use light machines? [y/N] ") else {
-            Terminal.print("Using light machines; MACHINE_LIGHT=0 prevents that.")
-            return true
-        }
-        return ["y", "yes"].contains(answer.trimmingCharacters(in: .whitespaces).lowercased())
+        return false
     }
 }

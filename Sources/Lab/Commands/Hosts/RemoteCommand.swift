@@ -63,10 +63,9 @@ struct RemoteCommand {
     }
 
     private func prepare(_ words: [String], alsoReading archives: [String] = []) async throws -> RemoteLab.Call {
-        let reads = ([use.lab] + use.reads).compactMap(\.self) + archives
-        let call = try await lab.prepare(words, reads: reads, writes: use.writes.compactMap(\.self))
-        if let note = call.note { Terminal.write("\(note)\n", to: .errors) }
-        return call
+        let reads = ([use.lab] + use.reads).compactMap(\.self) + archives + options.sending.send
+        let needed = NeededFiles(of: use, options: options, on: connection.host).all
+        return try await lab.prepare(words, reads: reads, needed: needed, writes: use.writes.compactMap(\.self))
     }
 
     private func runInTerminal() async throws -> Int32 {

@@ -29,6 +29,8 @@ struct LabOptions: ParsableArguments {
             valueName: "host"))
     var host: String?
 
+    @OptionGroup var sending: SendOptions
+
     func validate() throws {
         guard let instance = chosenInstance, !Names.isLab(instance) else { return }
         throw ValidationError("--instance: \"\(instance)\" is invalid; use lower-case letters, digits and hyphens")
@@ -151,6 +153,7 @@ struct StoreOptions: ParsableArguments {
     var lab: LabOptions {
         var options = LabOptions()
         (options.storagePath, options.libvirtURI, options.instance, options.host) = (storagePath, nil, nil, nil)
+        options.sending = .nothing
         return options
     }
 }

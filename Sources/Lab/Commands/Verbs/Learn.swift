@@ -27,6 +27,9 @@ struct Learn: LabVerb {
     @Flag(help: "Start with a broken swarm, whose problem you diagnose and repair.")
     var broken = false
 
+    @Flag(help: "Let a lesson that does not come with Swarmlab use this computer without asking.")
+    var trust = false
+
     /// Shows the lesson in this terminal. `lab learn` starts itself with this option, inside of tmux.
     @Flag(help: .private)
     var insideTmux = false
@@ -72,7 +75,23 @@ struct Learn: LabVerb {
         guard page || (isatty(STDIN_FILENO) == 1 && Terminal.isOutputTerminal) else {
             throw LabError("a lesson needs a terminal, or --page; lab run \(lesson) does all exercises by itself")
         }
-        if insideTmux { try await show(lesson) } else { try await open(lesson, found) }
+        guard !insideTmux else { return try await show(lesson) }
+        try askForTrust(in: found)
+        try await open(lesson, found)
+    }
+
+    private func askForTrust(in found: LabLocator.Found) throws {
+        let lesson = LessonTrust(found, store: options.ownStore)
+        guard lesson.isNeeded else { return }
+        if !trust {
+            Terminal.print("\(found.file.shownPath) does not come with Swarmlab, and uses this computer with your rights:")
+            for line in lesson.effects { Terminal.print("  \(line.replacing("\n", with: "\n      "))") }
+            let answer = CommandContext.current.ask("Do you trust this lesson? [y/N] ")
+            guard ["y", "yes"].contains(answer?.trimmingCharacters(in: .whitespaces).lowercased()) else {
+                throw LabError("the lesson has not started; if you trust its author, repeat the command with --trust")
+            }
+        }
+        try lesson.remember()
     }
 
     private var chosenLanguage: String { language ?? LocalizedText.language(of: ProcessInfo.processInfo.environment) }
@@ -116,12 +135,13 @@ struct Learn: LabVerb {
     }
 
     private func bringUp(_ lesson: String, of course: Course, seed: Int?, events: @escaping LabEvents) async throws -> Workspace {
-        let topology = try options.find(lesson, for: .learning).topology
+        let found = try options.find(lesson, for: .learning)
+        let topology = found.topology
         let names = options.store.lockNames()
         defer { names?.release() }
         let options = options(for: topology, of: course, isContested: names == nil)
         _ = try options.target(lesson, for: .learning)
-        let isLight = try await isLight(topology, options, note: { events(.note($0)) })
+        let isLight = try await isLight(found, options, note: { events(.note($0)) })
         let state = try options.store.load(topology.name)
         var seed = seed ?? (state?.seed == nil ? Int.random(in: 1...9999) : nil)
         if let last = state?.seed, topology.puzzles > 0, seed != last,
@@ -168,14 +188,25 @@ struct Learn: LabVerb {
         }
     }
 
-    /// Emulated machines would keep a learner waiting.
-    private func isLight(_ topology: Topology, _ options: LabOptions, note: (String) -> Void) async throws -> Bool {
-        let isChosen = LightMachines.areWanted(in: ProcessInfo.processInfo.environment) != nil
-        guard !up.isLight, !isChosen, try options.store.load(topology.name) == nil, !topology.needsVirtualMachines else {
-            return up.isLight
+    /// Emulated machines would keep a learner waiting. But on light ones, a lesson's author and visitors could become root here.
+    private func isLight(_ found: LabLocator.Found, _ options: LabOptions, note: (String) -> Void) async throws -> Bool {
+        var topology = found.topology
+        let state = try options.store.load(topology.name)
+        let isWanted = LightMachines.areWanted(in: ProcessInfo.processInfo.environment)
+        guard up.light || found.isShipped && browser.isLocal else {
+            let people = browser.isLocal ? "the lesson's author" : "visitors"
+            // A learner who continues alone has chosen the machines before.
+            topology.isLight = state?.isLight == true && !browser.isLocal
+            try LightMachineGuard.check(topology, for: people)
+            if state == nil, isWanted != false, try await options.fleet().shouldBeLight() || isWanted == true {
+                note(
+                    "The lesson gets virtual machines. Light ones are faster, but \(people) can become root of this computer there: only --light chooses them"
+                )
+            }
+            return false
         }
-        // Visitors from other computers could become root of this one.
-        guard browser.isLocal, try await options.fleet().shouldBeLight() else { return false }
+        guard !up.isLight, isWanted == nil, state == nil, !topology.needsVirtualMachines else { return up.isLight }
+        guard try await options.fleet().shouldBeLight() else { return false }
         note(
             "This computer would have to emulate virtual machines, so the lesson uses containers (MACHINE_LIGHT=0 prevents that)")
         return true

@@ -16,6 +16,9 @@ struct Open: LabVerb {
     @Option(help: "Language of the web UI, such as en or fr. (default: that of the terminal)")
     var language: String?
 
+    @Flag(help: "With --listen, serve a lab of light machines, on which visitors can become root of this computer.")
+    var light = false
+
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
@@ -24,6 +27,7 @@ struct Open: LabVerb {
     func run() async throws {
         let workspace = try await options.workspace(lab, for: .looking)
         try options.store.loadUp(workspace.name)
+        if !page.isLocal, !light { try LightMachineGuard.check(workspace.topology, for: "visitors") }
         let chosen = language ?? LocalizedText.language(of: ProcessInfo.processInfo.environment)
         try await page.serve(workspace, in: options.store, language: chosen, hasLesson: false)
     }

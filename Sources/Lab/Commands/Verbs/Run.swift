@@ -97,9 +97,12 @@ struct Run: LabVerb {
     var command: [String] = []
 
     var remote: RemoteUse {
-        .init(
-            lab: lab, placement: .creating, reads: each + up.engines.files + systems.list.files, writes: [junit, artifacts],
-            relay: .output)
+        let scripts = (try? ScriptSelection.files(each, in: .currentDirectory())) ?? []
+        let named =
+            NamedFiles.ofScripts(scripts) + NamedFiles.inCommand(command.joined(separator: " "), folder: .currentDirectory())
+        return .init(
+            lab: lab, placement: .creating, reads: each + named.map(\.shownPath) + up.engines.files + systems.list.files,
+            writes: [junit, artifacts], relay: .output)
     }
 
     mutating func validate() throws {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import LabCore
 import LabFile
 import LabSurvival
 import Processes
@@ -103,6 +104,12 @@ struct SurviveOptions: ParsableArguments {
             throw ValidationError("The command of --write, --read, --before, --during or --after is empty")
         }
         _ = try settings()
+    }
+
+    /// The files of the former release, and those that the user's commands name.
+    var reads: [String] {
+        let commands = [write, read, before, during, after].compactMap(\.self).joined(separator: " ")
+        return from + NamedFiles.inCommand(commands, folder: .currentDirectory()).map(\.shownPath)
     }
 
     /// The files and folders that come back from another computer.

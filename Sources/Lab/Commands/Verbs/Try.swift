@@ -48,7 +48,7 @@ struct Try: LabVerb {
     var remote: RemoteUse {
         let contents = (secret + config).map { String($0.drop { $0 != "=" }.dropFirst()) }
         return .init(
-            lab: nil, placement: prints ? .here : .trying(files), reads: files + up.engines.files + survival.from + contents,
+            lab: nil, placement: prints ? .here : .trying(files), reads: files + up.engines.files + survival.reads + contents,
             writes: survival.writes, relay: .output
         )
     }

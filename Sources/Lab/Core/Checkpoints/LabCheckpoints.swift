@@ -92,7 +92,7 @@ public struct LabCheckpoints: Sendable {
         }
         if let progress {
             checkpoint.source = lab.source == state.source ? nil : lab.source
-            checkpoint.files = StepChanges.digests(ofFilesIn: lab, until: progress.step)
+            checkpoint.files = StepChanges.digests(ofFilesIn: lab.topology, file: lab.file, until: progress.step)
         }
         checkpoint.processor = state.isLight ? nil : lab.fleet.processor
         checkpoint.unresponsive = Set(running).subtracting(answers.keys).sorted()

@@ -25,8 +25,8 @@ enum StepChanges {
     }
 
     /// Returns the digests of the files that the first steps read, by their paths.
-    static func digests(ofFilesIn lab: Workspace, until count: Int) -> [String: String] {
-        let (named, steps) = (NamedFiles(of: lab.topology, file: lab.file), lab.topology.steps.prefix(count))
+    static func digests(ofFilesIn topology: Topology, file: URL, until count: Int) -> [String: String] {
+        let (named, steps) = (NamedFiles(of: topology, file: file), topology.steps.prefix(count))
         // A command may also name the files that it writes.
         let programs = steps.flatMap(named.ofCommands).filter { file in
             file.isFile

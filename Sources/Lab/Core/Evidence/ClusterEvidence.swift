@@ -8,10 +8,12 @@ struct ClusterEvidence: Sendable {
     let lab: Workspace
     /// Time limit for each machine.
     let timeout: Duration
+    private var secrets: Secrets
 
     /// - Parameter timeout: nil for a limit that suits the machines. Emulated ones may need half a minute for a login and a command.
-    init(lab: Workspace, timeout: Duration? = nil) {
+    init(lab: Workspace, timeout: Duration? = nil, secrets: Secrets = Secrets()) {
         self.lab = lab
+        self.secrets = secrets
         self.timeout = timeout ?? (lab.topology.isLight ? .seconds(20) : .seconds(60))
     }
 
@@ -21,6 +23,16 @@ struct ClusterEvidence: Sendable {
     /// - Returns: one line for each machine that did not answer.
     /// - Throws: an error if a file cannot be written, or `CancellationError`.
     func write(to folder: URL, since: Date) async throws -> [String] {
+        var evidence = self
+        evidence.secrets.add(in: await lab.services())
+        return try await evidence.writeAll(to: folder, since: since)
+    }
+
+    private func save(_ text: String, as file: URL) throws {
+        try Data(secrets.masking(text).utf8).write(to: file, options: .atomic)
+    }
+
+    private func writeAll(to folder: URL, since: Date) async throws -> [String] {
         let lab = lab
         let machines = try await withTimeout(timeout) { try await lab.machines() }
         let silent = try await withThrowingTaskGroup(of: String?.self) { group in
@@ -29,7 +41,7 @@ struct ClusterEvidence: Sendable {
                 group.addTask { try await writeJournal(of: machine, name, to: folder, since: since) }
             }
             group.addTask {
-                try Data(await swarm(machines, folder).utf8).write(to: folder.appending(path: "swarm.txt"), options: .atomic)
+                try save(await swarm(machines, folder), as: folder.appending(path: "swarm.txt"))
                 return nil
             }
             group.addTask {
@@ -48,7 +60,7 @@ struct ClusterEvidence: Sendable {
         // In a cloud image, the user's own set-up is under test. It may also have locked this program out.
         let isSystem = lab.systemMachines.contains(name)
         if isSystem, let console = await lab.fleet.consoleTail(of: name) {
-            try Data((console + "\n").utf8).write(to: folder.appending(path: "\(name).console"), options: .atomic)
+            try save(console + "\n", as: folder.appending(path: "\(name).console"))
         }
         // Limits a journal that a service floods.
         let command =
@@ -63,7 +75,7 @@ struct ClusterEvidence: Sendable {
             text = "\(error)\n"
             reason = "\(name): \(error)"
         }
-        try Data(text.utf8).write(to: folder.appending(path: "\(name).log"), options: .atomic)
+        try save(text, as: folder.appending(path: "\(name).log"))
         return reason
     }
 
@@ -97,7 +109,7 @@ struct ClusterEvidence: Sendable {
         try await forEachConcurrently(Array(names), limit: 6) { name in
             guard let log = try? await serviceLog(name, on: manager) else { return }
             try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-            try log.standardOutput.write(to: folder.appending(path: "\(ArtifactFolder.fileName(name)).log"), options: .atomic)
+            try save(log.text, as: folder.appending(path: "\(ArtifactFolder.fileName(name)).log"))
         }
     }
 

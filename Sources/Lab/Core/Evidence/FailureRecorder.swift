@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 
 /// Saves what explains a failure, while the machines are as it left them.
 public struct FailureRecorder: Sendable {
@@ -26,8 +27,9 @@ public struct FailureRecorder: Sendable {
     ///   - name: the name of the failed step or test, which names the folder and the checkpoint.
     ///   - text: the report of the failure.
     ///   - since: the time when the step or test began.
+    ///   - secrets: those that the caller knows besides the lab's.
     /// - Throws: `CancellationError` only. Files that were written until then remain.
-    public func record(_ name: String, text: String, since: Date) async throws -> FailureRecord {
+    public func record(_ name: String, text: String, since: Date, secrets: Secrets = Secrets()) async throws -> FailureRecord {
         var record = FailureRecord()
         if options.savesMachines { try await save(name, &record) }
         guard let artifacts = options.artifacts else { return record }
@@ -35,12 +37,15 @@ public struct FailureRecorder: Sendable {
             let folder = try ArtifactFolder.create(name, in: artifacts)
             record.folder = folder
             let file = folder.appending(path: "failure.txt")
+            var secrets = secrets
+            secrets.add(lab.secrets())
+            let text = secrets.masking(text)
             let refusals = await Refusals(of: lab, since: since).note ?? ""
             let report =
                 [text, refusals, record.rewind.map { "Return to the instant of the failure: \($0)" } ?? ""] + record.notes
             // First without the machines, which may take long to answer.
             try write(report, to: file)
-            let silent = try await ClusterEvidence(lab: lab).write(to: folder, since: since)
+            let silent = try await ClusterEvidence(lab: lab, secrets: secrets).write(to: folder, since: since)
             if !silent.isEmpty {
                 record.notes += silent
                 try write(

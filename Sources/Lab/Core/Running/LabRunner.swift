@@ -74,6 +74,7 @@ public struct LabRunner: Sendable {
             options.command.map { [Step(name: $0.text, action: .check)] }
             ?? options.scripts.map { Step(script: $0, isStrict: topology.isStrict) }
         let steps = topology.steps + tests
+        var secrets = lab.secrets()
         for (index, step) in steps.enumerated() {
             let number = index + 1
             let isTest = index >= topology.steps.count
@@ -99,7 +100,7 @@ public struct LabRunner: Sendable {
             } else if !isSelected(step) {
                 result.verdict = .skipped("not selected")
             } else {
-                events(.stepStarted(number: number, of: steps.count, name: step.name))
+                events(.stepStarted(number: number, of: steps.count, name: secrets.masking(step.name)))
                 let began = clock.now
                 var misjudged: [Mismatch] = []
                 do {
@@ -140,9 +141,13 @@ public struct LabRunner: Sendable {
                 result.verdict = result.verdict.after(misjudged)
             }
             result.script = script
+            secrets.add(among: values)
+            if case .deploy = step.action { secrets.add(lab.secrets()) }
+            if result.hasFailed, !report.interrupted { secrets.add(in: await lab.services()) }
+            result = result.masking(secrets)
             if result.hasFailed, !report.interrupted {
                 result.refusals = await Refusals(of: lab, since: script == nil ? report.started : since).note
-                do { result.record = try await record(result, since: since) } catch {
+                do { result.record = try await record(result, since: since, secrets) } catch {
                     report.interrupted = true
                     skipReason = Self.interrupted
                 }
@@ -212,7 +217,7 @@ public struct LabRunner: Sendable {
     }
 
     /// - Throws: `CancellationError` only.
-    private func record(_ result: StepResult, since: Date) async throws -> FailureRecord? {
+    private func record(_ result: StepResult, since: Date, _ secrets: Secrets) async throws -> FailureRecord? {
         guard options.failures.savesMachines || options.failures.artifacts != nil else { return nil }
         let head = "Lab \"\(lab.name)\", step \(result.number): \(result.name)\n\(result.place(in: lab.file))"
         let command = result.command.isEmpty ? "" : "$ \(result.command)\n\(result.output)"
@@ -225,7 +230,8 @@ public struct LabRunner: Sendable {
                 ? "" : "To keep the machines as the next failure leaves them: lab run --on-failure checkpoint"
         let text = [head, result.reasons.joined(separator: "\n"), command, advice]
         return try await FailureRecorder(lab, options: options.failures).record(
-            "\(result.number)-\(result.name)", text: text.filter { !$0.isEmpty }.joined(separator: "\n\n"), since: since)
+            "\(result.number)-\(result.name)", text: text.filter { !$0.isEmpty }.joined(separator: "\n\n"), since: since,
+            secrets: secrets)
     }
 }
 

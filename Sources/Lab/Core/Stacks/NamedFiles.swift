@@ -21,7 +21,9 @@ public struct NamedFiles: Sendable {
         let ofWrites =
             topology.writes.map { $0.place == .host ? Self.inCommand("\($0.write) \($0.read)", folder: folder) : [] } ?? []
         let archives = topology.images.map(folder.resolving).filter(\.isFile)
-        return [file] + ofMachines + ofSteps + ofWrites + archives + LessonFolder(file).pictureFiles(of: topology)
+        // A scenario of Katacoda is a folder with an index.
+        return [file.pathExtension == "json" ? folder : file] + ofMachines + ofSteps + ofWrites + archives
+            + LessonFolder(file).pictureFiles(of: topology)
     }
 
     /// The shared folders, provisioning, engines, systems and user data of the machines.
@@ -53,6 +55,14 @@ public struct NamedFiles: Sendable {
         guard let first = files.first else { return [] }
         let stack = try? Stack(files, environment: ProcessInfo.processInfo.environment)
         return files + (stack?.sources ?? [first.deletingLastPathComponent().appending(path: ".env")])
+    }
+
+    /// Returns scripts with the files that they name, relative to the current folder or to their own.
+    public static func ofScripts(_ scripts: [URL]) -> [URL] {
+        scripts.flatMap { script in
+            let text = (try? String(contentsOf: script, encoding: .utf8)) ?? ""
+            return [script] + [.currentDirectory(), script.deletingLastPathComponent()].flatMap { inCommand(text, folder: $0) }
+        }
     }
 
     /// Returns the existing files whose relative paths are words of a command. A folder needs a slash, because `docker` may be both.

@@ -17,6 +17,8 @@ public struct ServiceWait {
     private let deadline: SuspendingClock.Instant
     /// False if tasks count as soon as they run, because the same services have proved that they stay.
     package var hasProbation = true
+    /// Values to mask in the output of failed tasks, besides the lab's secrets and those in the services' environments.
+    package var secrets = Secrets()
     private var manager: String?
     /// The instants at which tasks were first seen running, by their IDs.
     private var starts: [String: SuspendingClock.Instant] = [:]
@@ -128,14 +130,19 @@ public struct ServiceWait {
 
     private func explained(_ status: StackStatus, _ sample: SwarmSample) async throws -> StackStatus {
         var status = status
+        var secrets = lab.secrets()
+        secrets.add(self.secrets)
+        secrets.add(in: sample.services)
         for (index, service) in status.services.enumerated() {
+            status.services[index].reason = service.reason.map(secrets.masking)
+            status.services[index].earlierFailures = service.earlierFailures.map(secrets.masking)
             // A task without a node has no log.
             guard let task = service.failedTask, let manager,
                 sample.tasks.contains(where: { $0.id == task && $0.nodeID?.isEmpty == false })
             else { continue }
             let command = "timeout 20 docker service logs --raw --tail 5 -- \(ShellWord.quote(task)) 2>&1 | tail --bytes 4000"
             let lines = (try? await text(of: command, on: manager)) ?? []
-            status.services[index].output = lines.suffix(5).map { String($0.prefix(300)) }
+            status.services[index].output = lines.suffix(5).map { String(secrets.masking($0).prefix(300)) }
         }
         return status
     }

@@ -25,6 +25,7 @@ public struct StackDeployment: Sendable {
         if anew { try await removeEarlier(on: manager) }
         try await submit(try await prepare(on: manager), on: manager, anew: anew)
         var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
+        wait.secrets = stack.secrets
         return try await wait.run()
     }
 
@@ -90,7 +91,7 @@ public struct StackDeployment: Sendable {
                 "\nGive an external secret with --secret NAME=FILE, and a config with --config NAME=FILE. "
                 + "If something else is missing in the new swarm: keep the swarm with --keep, create it there, and try again"
             let isHelpful = lab.isTemporary && deployed.errorText.contains("not found")
-            throw LabError("the stack is refused: \(deployed.errorText.trimmed)" + (isHelpful ? hint : ""))
+            throw LabError("the stack is refused: \(stack.secrets.masking(deployed.errorText.trimmed))" + (isHelpful ? hint : ""))
         }
         for line in deployed.errorText.nonEmptyLines {
             // The client logs some warnings with their time and level.

@@ -8,6 +8,12 @@ public struct LabLocator: Sendable {
         public var file: URL
         public var source: String
         public var warnings: [Diagnostic]
+
+        /// True for a lab that comes with Swarmlab.
+        public var isShipped: Bool {
+            file.resolvingSymlinksInPath().deletingLastPathComponent().path
+                == LabLocator.shippedFolder?.resolvingSymlinksInPath().path
+        }
     }
 
     /// The intention of a command, which decides how far the search for its lab may go.

@@ -37,6 +37,14 @@ public struct Secrets: Sendable {
         }
     }
 
+    /// Adds the secrets among texts of the form `NAME=VALUE`.
+    public mutating func add(amongAssignments assignments: [String]) {
+        for assignment in assignments {
+            guard let sign = assignment.firstIndex(of: "=") else { continue }
+            add(among: [String(assignment[..<sign]): String(assignment[sign...].dropFirst())])
+        }
+    }
+
     /// Adds a value that is secret whatever its name.
     public mutating func add(_ value: String, named name: String) {
         let value = value.trimmingCharacters(in: .whitespacesAndNewlines)
@@ -88,11 +96,16 @@ public struct Secrets: Sendable {
         value.map { "\\\"$`".contains($0) ? "\\\($0)" : String($0) }.joined()
     }
 
-    /// Returns a value as it is, and as it appears in shells, JSON and URLs.
+    /// Returns a value as it is, and as it appears in shells, JSON, URLs, XML and Markdown.
     private static func escapedForms(of value: String) -> [String] {
         let unreserved = CharacterSet.alphanumerics.union(CharacterSet(charactersIn: "-._~"))
         let json = value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n")
+        let xml = value.replacing("&", with: "&amp;").replacing("<", with: "&lt;").replacing(">", with: "&gt;").replacing(
+            "\"", with: "&quot;")
+        let markdown = value.map { ($0.isPunctuation || $0.isSymbol) && !"-.,:;/%()\"'".contains($0) ? "\\\($0)" : String($0) }
+            .joined()
         let forms: Set = [
+            xml, markdown,
             value, inDoubleQuotes(value), json, value.addingPercentEncoding(withAllowedCharacters: unreserved) ?? value,
         ]
         return forms.sorted { $0.count > $1.count }

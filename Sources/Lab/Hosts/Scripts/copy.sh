@@ -1,9 +1,11 @@
 # shellcheck shell=sh
 # Updates the copy of a folder in which machines write, too. It removes or replaces only what is still as it was sent.
 #
-# copy UPLOADS COPY DIGEST    reads an archive, and prints the new name of each file that had changed on both sides
+# copy UPLOADS COPY DIGEST SCOPE...
 #
-# UPLOADS/.sent/COPY is what the last archive had.
+# Reads an archive with all that the paths SCOPE contain, and prints the new name of each file that had changed on both sides.
+#
+# UPLOADS/.sent/COPY is what the archives have brought.
 sent=$1/.sent
 mkdir -p "$sent" && cd "$1" && uploads=$(pwd -P) && exec 9>"$sent/.lock" && flock 9 || exit
 new=$uploads/.sent/.new sent=$uploads/.sent
@@ -59,7 +61,17 @@ withdraw() {
     mkdir -p "$sent/$1" && cd "$sent/$1" && find . ! -type d -exec sh -c "$each" sh withdraw "$uploads/$1" "$sent/$1" "$new" {} +
 }
 
-rm -rf "$new" && mkdir -p "$new" "$uploads/$2" && tar -C "$new" -xzf - && withdraw "$2" && cd "$new" &&
+# Adds to the new tree what earlier archives had outside of the scopes. Another command may need it.
+carry_over() { # UPLOADS COPY DIGEST SCOPE...
+    old=$sent/$2
+    shift 3
+    mkdir -p "$old"
+    for scope; do if [ "$scope" = . ]; then return; else printf './%s\n' "$scope"; fi; done >"$new.scopes"
+    tar -C "$old" --anchored --no-wildcards --exclude-from="$new.scopes" -cf "$new.tar" . &&
+        tar -C "$new" --skip-old-files -xpf "$new.tar" && rm "$new.tar"
+}
+
+rm -rf "$new" && mkdir -p "$new" "$uploads/$2" && tar -C "$new" -xzf - && carry_over "$@" && withdraw "$2" && cd "$new" &&
     find . -mindepth 1 -exec sh -c "$each" sh put "$uploads/$2" "$sent/$2" "$new" {} + &&
     cd "$uploads" && rm -rf "${sent:?}/$2" && mv "$new" "$sent/$2" && echo "$3" >"$2.sum" || exit
 

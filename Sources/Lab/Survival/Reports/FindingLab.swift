@@ -77,7 +77,8 @@ struct FindingLab {
         let allowed: [(Node, Node)] =
             report.allowed.isEmpty ? [] : [(Node("allow"), Node(report.allowed.map { Self.text($0.description) }))]
         let root = Node(head + allowed + engine + [("machines", Node(machines)), ("steps", Node(steps))])
-        return ReportFiles.comment(comments) + (try Yams.serialize(node: root, width: -1, allowUnicode: true))
+        return ReportFiles.comment(comments.map(report.secrets.masking))
+            + (try Yams.serialize(node: root, width: -1, allowUnicode: true))
     }
 
     // MARK: Steps
@@ -178,8 +179,10 @@ struct FindingLab {
             probe.port.isDynamic
             ? "$(docker-machine ssh \(report.layout.leader) \(ShellWord.quote(inspection)) | head -n 1)" : "\(probe.port.number)"
         let site = probe.host.map(ShellWord.quote) ?? "\"$address\""
-        var rest = ShellWord.quote(all: [
-            probe.path, probe.acceptsNotFound ? "5.." : "5..|404", "\(Int(report.survey.requestTimeout.seconds.rounded(.up)))",
+        let isPathSecret = report.secrets.masking(probe.path) != probe.path
+        var rest = isPathSecret ? #""$PROBE_PATH" "# : ShellWord.quote(probe.path) + " "
+        rest += ShellWord.quote(all: [
+            probe.acceptsNotFound ? "5.." : "5..|404", "\(Int(report.survey.requestTimeout.seconds.rounded(.up)))",
         ])
         // Other headers may be passwords, and the file may end up among the artifacts of a job.
         let secrets = probe.headers.filter { $0 != .forwardedHTTPS }.map {
@@ -189,6 +192,9 @@ struct FindingLab {
         rest += secrets.map { " \"\($0): $\($1)\"" }.joined()
         var demands = secrets.map { "[ -n \"$\($1)\" ] || { echo 'set \($1) to the value of the header \($0)'; exit 1; }\n" }
             .joined()
+        if isPathSecret {
+            demands += "[ -n \"$PROBE_PATH\" ] || { echo 'set PROBE_PATH to the path and query of the probe'; exit 1; }\n"
+        }
         if client == .slow, probe.scheme == .https {
             demands += "command -v openssl >/dev/null || { echo 'install openssl, which sends the slow requests'; exit 1; }\n"
         }

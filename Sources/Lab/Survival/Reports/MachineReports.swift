@@ -29,8 +29,9 @@ extension SurvivalReport {
             let mismatches = objections.map { Mismatch(expected: "a sound stack before any trial", actual: $0) }
             cases.append(StepResult(number: cases.count + 1, name: "probes", verdict: .failed(mismatches)))
         }
-        return JUnit.document(
-            RunReport(lab: stack.name, orchestrator: topology.orchestrator, started: started, duration: duration, results: cases))
+        let run = RunReport(
+            lab: stack.name, orchestrator: topology.orchestrator, started: started, duration: duration, results: cases)
+        return secrets.masking(JUnit.document(run))
     }
 
     /// The report as one JSON object. `docs/guides/survive.md` describes its keys.
@@ -74,8 +75,19 @@ extension SurvivalReport {
             "notes": notes + reservations + objections,
         ]
         let data = try JSONSerialization.data(
-            withJSONObject: report.merging(scope) { $1 }, options: [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes])
+            withJSONObject: Self.masking(secrets, in: report.merging(scope) { $1 }),
+            options: [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes])
         return String(decoding: data, as: UTF8.self)
+    }
+
+    /// Changes only texts, because a secret may also look like a key or a number.
+    private static func masking(_ secrets: Secrets, in value: Any) -> Any {
+        switch value {
+        case let text as String: secrets.masking(text)
+        case let list as [Any]: list.map { masking(secrets, in: $0) }
+        case let object as [String: Any]: object.mapValues { masking(secrets, in: $0) }
+        default: value
+        }
     }
 
     private func object(for result: TrialResult) -> [String: Any] {

@@ -65,9 +65,8 @@ package struct ReportFiles {
             rmdir(labFolder.path)
         }
 
-        try save(
-            HTMLReport(report: report, style: style, overrideFile: changes.isEmpty ? nil : override, labFiles: labFiles).text,
-            as: page)
+        let html = HTMLReport(report: report, style: style, overrideFile: changes.isEmpty ? nil : override, labFiles: labFiles)
+        try save(report.secrets.masking(html.text), as: page)
         return lines + ["Wrote \(shown(page)), with a time line of each trial"]
     }
 
@@ -90,7 +89,11 @@ package struct ReportFiles {
         }
         // Docker's client wants the same version in all files.
         let version = Self.outdatedVersion(of: stack) == nil ? stack.version : Self.version
-        return Self.comment(comments) + (try StackOverride(changes.map(\.remedy.override)).text(version: version))
+        let text = try StackOverride(changes.map(\.remedy.override)).text(version: version)
+        // Compose gives the variables their values again.
+        var variables = Secrets(among: stack.variables)
+        variables.remove(containedIn: stack.services.map(\.key) + stack.images)
+        return Self.comment(comments.map(report.secrets.masking)) + variables.masking(text)
     }
 
     static func comment(_ lines: [String]) -> String { lines.map { $0.isEmpty ? "#\n" : "# \($0.printableLine)\n" }.joined() }

@@ -26,7 +26,7 @@ extension SurvivalReport {
         }
         if let adviceSummary { lines += ["", adviceSummary] }
         lines += [""] + notes + reservations + objections + [conclusion]
-        return lines.map(\.printableLine).joined(separator: "\n")
+        return secrets.masking(lines.map(\.printableLine).joined(separator: "\n"))
     }
 
     /// The report for the summary of a job in CI.
@@ -42,6 +42,6 @@ extension SurvivalReport {
         }
         let changes = advice.map { "\($0.location): \($0.headline). Change \($0.instructions.joined(separator: "; "))" }
         lines += [""] + list(changes + [adviceSummary].compactMap(\.self) + [setting] + origin + coverage + notes)
-        return lines.joined(separator: "\n")
+        return secrets.masking(lines.joined(separator: "\n"))
     }
 }

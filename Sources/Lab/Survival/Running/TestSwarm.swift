@@ -113,6 +113,7 @@ actor TestSwarm {
         try await waitForPlaces(in: swarm)
         try await label(layout, in: swarm, isOpen: true)
         var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
+        wait.secrets = stack.secrets
         wait.hasProbation = trial == nil
         return Deployment(status: try await wait.run(), stack: stack, former: former)
     }

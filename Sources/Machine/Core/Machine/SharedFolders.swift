@@ -14,10 +14,10 @@ public struct SharedFolders: Sendable {
 
     public init(_ machine: Machine) { self.machine = machine }
 
-    /// The path of `share-folder.sh`. Scripts recognize the guest image by the first folder.
-    private var helper: String {
-        machine.configuration.driver.system == nil ? "/usr/lib/swarmlab/share-folder" : "/usr/local/lib/swarmlab/share-folder"
-    }
+    /// The folder for our programs. Scripts recognize the guest image by the first one.
+    private var helpers: String { machine.configuration.driver.system == nil ? "/usr/lib/swarmlab" : "/usr/local/lib/swarmlab" }
+    /// The path of `share-folder.sh`.
+    private var helper: String { "\(helpers)/share-folder" }
 
     /// Mounts the folders in a new machine, now and before each start of its engine.
     func mount() async throws {
@@ -31,7 +31,7 @@ public struct SharedFolders: Sendable {
                 [Service]
                 Type=forking
                 Environment=\(SystemdWord.quote("LOGIN=\(machine.configuration.driver.sshUser)"))
-                ExecStart=/bin/sh \(helper) mount \(number) \(path)\(folder.isReadOnly ? " ro" : "")
+                ExecStart=/bin/sh \(helper) mount \(number) \(path) \(folder.isReadOnly ? "ro" : "rw") \(folder.hasLocalLocks ? "local" : "refused")
                 ExecStop=-/usr/bin/umount --lazy \(path)
                 Restart=on-failure
 
@@ -41,7 +41,9 @@ public struct SharedFolders: Sendable {
                 """
             let script = ProvisioningScript.program([
                 "command -v sshfs >/dev/null || { echo 'this guest image is too old: leave --image out' >&2; exit 1; }",
-                "mkdir -p \(URL(filePath: helper).deletingLastPathComponent().path)",
+                "mkdir -p \(helpers)",
+                ProvisioningScript.put(
+                    0o644, "\(helpers)/refuse-locks", String(decoding: PackageResources.refuse_locks_py, as: UTF8.self)),
                 ProvisioningScript.put(0o755, helper, "#!/bin/sh\n" + ShellScript(PackageResources.share_folder_sh).text),
                 ProvisioningScript.put(0o644, "/etc/systemd/system/\(name)", unit), "systemctl enable -q --no-reload \(name)",
                 "systemctl start \(name) || { journalctl -u \(name) -n 5 -o cat >&2; exit 1; }", "sync -f /etc",

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # fetch-engine debian SUITE SERIES URL SHA256 | file PATH | download URL SHA256: puts the programs of an engine into the new folder
-# `docker`, and prints warnings. The URL takes the place of packages that Debian does not give. SHA256 is empty if it is not known.
+# `docker`, and prints warnings. The URL takes the place of packages that Debian does not give. An empty SHA256 refuses it.
 # It follows download.sh.
 shopt -s nullglob
 
@@ -43,10 +43,10 @@ END
 
 download() { # URL SHA256
     local found
+    [[ -n $2 ]] || fail "this build of Swarmlab has no digest with which it could check $1. Give that address with a digest that you trust, as in $1#sha256=DIGEST, or the path of a copy"
     fetch "$1" download 1G
     read -r found _ < <(sha256sum download)
-    [[ -n $2 ]] || echo "Warning: this build of Swarmlab has no digest for $1, so the download is not checked. Its SHA-256 is $found."
-    [[ $found == "${2:-$found}" ]] || fail "the download has the digest $found, not $2"
+    [[ $found == "$2" ]] || fail "the download has the digest $found, not $2"
     unpack download
 }
 

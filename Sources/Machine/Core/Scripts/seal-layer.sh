@@ -14,7 +14,8 @@ SYSTEMCTL_SKIP_SYSV=1 systemctl disable -q --now docker.service docker.socket do
 systemctl stop containerd.service
 cd /etc
 printf %s "$4" | base64 -d >docker/daemon.json
-rm -rf docker/ca.pem docker/server.pem docker/server-key.pem docker/machine.json ssh/ssh_host_* /var/lib/swarmd /var/lib/docker/swarm \
+rm -rf docker/ca.pem docker/server.pem docker/server-key.pem docker/machine.json ssh/ssh_host_* /var/lib/swarmd /var/lib/.swarmd-state \
+    /var/lib/docker/swarm \
     /var/lib/docker/engine-id systemd/system/docker.service.d/10-machine.conf systemd/network/05-eth0.network
 # sshd reads both files, and each machine writes the first one.
 keys=/home/$1/.ssh/authorized_keys

@@ -1,7 +1,9 @@
 # shellcheck shell=sh
 # Mounts a folder of the host, which serves it with SFTP through an SSH connection that it opens (SharedFolders). The files belong to $LOGIN.
 #
-#   share-folder mount NUMBER PATH [ro]  mounts it. The mount outlasts connections, so containers keep it after a rewind
+#   share-folder mount NUMBER PATH MODE LOCKS
+#                                        mounts it, rw or ro, with local or refused locks. The mount outlasts connections, so containers
+#                                        keep it after a rewind
 #   share-folder attach NUMBER           the host's command: passes requests to its output, and takes responses from its input
 #   share-folder connect NUMBER          the command of sshfs, in place of ssh: waits for the host
 set -eu
@@ -15,8 +17,11 @@ mount)
     # The host is trusted, and projects have links such as ../lib. Older versions of sshfs always allow these.
     links=
     ! grep -q no_contain_symlinks "$(command -v sshfs)" || links=,no_contain_symlinks
-    exec sshfs -o "ssh_command=$0 connect $2,reconnect,delay_connect,dir_cache=no$links" \
-        -o "${4:-rw},allow_other,uid=$(id -u "$LOGIN"),gid=$(id -g "$LOGIN")" host:/ "$3"
+    locks=$5
+    set -- sshfs -o "ssh_command=$0 connect $2,reconnect,delay_connect,dir_cache=no$links" \
+        -o "$4,allow_other,uid=$(id -u "$LOGIN"),gid=$(id -g "$LOGIN")" host:/ "$3"
+    [ "$locks" = local ] || set -- python3 "${0%/*}/refuse-locks" "$@"
+    exec "$@"
     ;;
 attach)
     # After a rewind, the former connection never answers.

@@ -5,7 +5,7 @@ import SwarmSecurity
 
 /// Saves the node's networks on disk, so that a restarted node can use them before it reaches a manager. They contain no secrets.
 struct NetworksFile: Sendable {
-    /// Such as `/var/lib/swarmd/networks`.
+    /// Such as `/var/lib/docker/swarm/networks`.
     let path: String
     let logger: Logger
 

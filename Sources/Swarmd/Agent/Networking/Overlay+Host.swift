@@ -15,7 +15,7 @@ extension Overlay {
     ///
     /// - Parameters:
     ///   - engineSocket: the engine's own unix socket.
-    ///   - file: the path for saved networks, such as `/var/lib/swarmd/networks.json`.
+    ///   - file: the path for saved networks, such as `/var/lib/docker/swarm/networks.json`.
     ///   - routerNamespace: the path for the network namespace of `GatewayLayer`, in memory.
     ///   - tunnelKey: this node's key for encrypted networks, if it has one.
     ///   - hostAddresses: returns the addresses without which this host is cut off.

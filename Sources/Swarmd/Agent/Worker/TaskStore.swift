@@ -8,7 +8,7 @@ import SwarmSecurity
 ///
 /// Writes are not synced. After a power failure the latest changes may be missing; managers send them again.
 struct TaskStore: Sendable {
-    /// Such as `/var/lib/swarmd/tasks`.
+    /// Such as `/var/lib/docker/swarm/tasks`.
     let path: String
     let logger: Logger
 

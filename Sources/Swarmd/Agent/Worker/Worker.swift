@@ -15,7 +15,7 @@ public actor Worker {
         public var nodeID: String
         /// The engine's own unix socket.
         public var engineSocket: String
-        /// The folder for saved tasks, such as `/var/lib/swarmd/tasks`.
+        /// The folder for saved tasks, such as `/var/lib/docker/swarm/tasks`.
         public var stateDirectory: String
         /// The folder in memory for secrets and configs, such as `/run/swarmd/tasks`.
         public var runDirectory: String

@@ -8,7 +8,7 @@ import SwarmSecurity
 /// `membership.json` is written last when the node enters a swarm, and removed first when it leaves. Without it, all other files are
 /// leftovers of an interrupted attempt, and are removed.
 struct NodeFiles: Sendable {
-    /// Such as `/var/lib/swarmd`.
+    /// Such as `/var/lib/docker/swarm`.
     let stateDirectory: String
     /// Such as `/run/swarmd`: in memory, cleared on reboot.
     let runDirectory: String

@@ -1,0 +1,19 @@
+import LabCompose
+import LabFile
+
+extension SurvivalOptions {
+    /// Returns the secrets of a stack, of its former release, and of the probes' queries and headers.
+    package func secrets(of stack: Stack) -> Secrets {
+        var secrets = stack.secrets
+        if let former { secrets.add(former.stack.secrets) }
+        secrets.add(
+            amongAssignments: probes.flatMap { $0.path.drop { $0 != "?" }.dropFirst().split(separator: "&").map(String.init) })
+        secrets.add(among: Dictionary(headers.map { ($0.name, $0.value) }) { $1 })
+        return secrets
+    }
+}
+
+extension SurvivalReport {
+    /// The values that no form of the report may show.
+    package var secrets: Secrets { options.secrets(of: stack) }
+}

@@ -1,0 +1,70 @@
+import Foundation
+import LabFakes
+import MachineHost
+import MachineModel
+import Testing
+
+@testable import LabCommands
+@testable import LabCore
+
+/// The labs whose networks are closed, and their exceptions. The tier `isolation` tests the effect.
+@Suite struct ClosedNetworkTests {
+    private let lab = "name: shop\nmanagers: 1\n"
+
+    private func allowed(in fixture: CommandLineFixture) -> [String]? {
+        fixture.fleet.state.withLock { $0.policies.values.first?.allowed.map(\.description) }
+    }
+
+    @Test(
+        arguments: [
+            ("", [], nil), ("", ["--allow", "none"], []),
+            ("allow: [DB.example.com.:5432]", ["--allow", "internet"], ["db.example.com:5432", "internet"]),
+            ("steps: [{deploy: compose.yaml}]", [], []), ("steps: [{deploy: compose.yaml}]", ["--allow", "ALL"], nil),
+            ("allow: all", [], nil),
+        ] as [(String, [String], [String]?)])
+    func `the file and the option decide`(text: String, options: [String], expected: [String]?) async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        #expect(await fixture.lab(["up", try fixture.file(lab + text)] + options).status == 0)
+        #expect(allowed(in: fixture) == expected)
+        #expect(
+            fixture.fleet.state.withLock { $0.requests.map(\.network) } == [
+                expected == nil ? nil : fixture.store.machines.libvirtNames.closedNetwork(of: "shop")
+            ])
+    }
+
+    @Test func `a lab keeps its option, and a test does not inherit it`() async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        #expect(await fixture.lab("up", try fixture.file(lab), "--allow", "db:5432, mail:25").status == 0)
+        #expect(await fixture.lab("up", "shop").status == 0)
+        #expect(allowed(in: fixture) == ["db:5432", "mail:25"])
+        #expect(await fixture.lab("run", "shop", "--", "true").status == 0)
+        #expect(allowed(in: fixture) == [])
+    }
+
+    @Test(arguments: [
+        ("db", "with a port"), ("db:0", "with a port"), ("localhost:5432", "allow host:5432"), ("db:1 accept", "with a port"),
+        ("postgres://anna:secret@db:5432", "a URL cannot"), ("[::1]:80", "IPv4"),
+    ])
+    func `a wrong target is explained`(target: String, cause: String) async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        #expect(await fixture.lab("up", try fixture.file(lab), "--allow", target).errors.contains(cause))
+        #expect(await fixture.lab("validate", try fixture.file(lab + "allow: '\(target)'")).output.contains(cause))
+    }
+
+    @Test func `a failed step names the refused servers, and not the engine's own questions`() async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        fixture.fleet.state.withLock {
+            $0.refusals = [.port(host: "198.51.100.10", number: 5432), .name("mail.example.com"), .name("registry-1.docker.io")]
+        }
+        let junit = fixture.root.appending(path: "results.xml")
+        let file = try fixture.file(lab + "allow: none\nsteps: [{on: host, run: 'false'}]")
+        let expected =
+            "refused connections to 198.51.100.10:5432, mail.example.com. To permit one, add --allow 198.51.100.10:5432"
+        #expect(await fixture.lab("run", file, "--junit", junit.path).output.contains(expected))
+        #expect(try String(contentsOf: junit, encoding: .utf8).contains(expected))
+    }
+}

@@ -112,7 +112,7 @@ def test_lab_pull_is_ready_only_with_the_whole_image(hub: DockerHub) -> None:
 
     write_lab("quay.example/acme/app:1", "acme/unknown")
     output = sh("lab pull lab.yaml", status=1)
-    assert "from quay.example themselves" in output and "has no such image" in output and "ready" not in output
+    assert "quay.example cannot be reached" in output and "has no such image" in output and "ready" not in output
 
 
 def test_a_build_uses_the_cache(hub: DockerHub) -> None:

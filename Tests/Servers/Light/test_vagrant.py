@@ -155,7 +155,7 @@ def test_folders_can_be_read_only_and_repositories_can_be_cloned() -> None:
     assert "first" in on("n1", "cd src; git clone -q origin copy; git -C copy log")
     assert "Read-only file system" in on("n1", "cat /srv/site/page; rm /srv/site/page", fails=True)
     # The host enforces it.
-    writable = "sudo sed -i 's/ ro$//' /etc/systemd/system/shared-folder-0.service"
+    writable = "sudo sed -i 's/ ro / rw /' /etc/systemd/system/shared-folder-0.service"
     sh(f'machine ssh n1 "{writable}"; machine restart n1')
     assert "Permission denied" in on("n1", "cat /srv/site/page; sudo rm /srv/site/page", fails=True)
     assert Path("site/page").read_text() == "mine\n"

@@ -98,10 +98,10 @@ def test_unused_copies_of_folders_leave_the_host(tmp_path: Path) -> None:
         (tmp_path / name).mkdir()
         (tmp_path / name / "lab.yaml").write_text(f"name: {name}\nmanagers: 1\n")
     lab("--host", "root@big1", "up", folder=tmp_path / "used")
-    lab("--host", "root@big1", "ls", folder=tmp_path / "unused")
+    lab("--host", "root@big1", "validate", folder=tmp_path / "unused")
     uploads = "cd $MACHINE_STORAGE_PATH/uploads"
     on_host("big1", f"{uploads} && touch -d '2 days ago' used-*.sum unused-*.sum")
-    lab("--host", "root@big1", "ls", folder=tmp_path / "new")
+    lab("--host", "root@big1", "validate", folder=tmp_path / "new")
     left = on_host("big1", f"{uploads} && ls -d *used-* new-*").split()
     assert sorted({name.split("-")[0] for name in left}) == ["new", "used"]
     assert len(left) == 4
@@ -134,12 +134,12 @@ def test_a_class_gets_the_trainers_address_and_registry(tmp_path: Path, monkeypa
     assert "https://10.78.0.11:8443" in (tmp_path / "x-keys.html").read_text()
     (stored,) = Path(os.environ["MACHINE_STORAGE_PATH"]).glob("**/x*.html")
     assert stored.read_text() == (tmp_path / "x-keys.html").read_text()
-    lab("class", "down")
+    lab("class", "down", "x")
 
     on_host("big1", f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=x -addext {NAMES} -keyout {tmp_path}/key -out {tmp_path}/pem")
     certificate = ("--certificate", f"{tmp_path}/pem", "--certificate-key", f"{tmp_path}/key")
     assert "can begin at https://lab.example.test:8443" in lab(*begin, *certificate, folder=tmp_path)
-    lab("class", "down")
+    lab("class", "down", "x")
 
 
 def test_students_go_on_after_their_host_has_failed(tmp_path: Path) -> None:
@@ -186,7 +186,7 @@ def test_students_go_on_after_their_host_has_failed(tmp_path: Path) -> None:
         assert time.monotonic() < deadline, "big2 keeps the lab of a student who has moved"
         lab("class", "ls")
         time.sleep(2)
-    assert "has ended" in lab("class", "down")
+    assert "has ended" in lab("class", "down", "lesson")
     assert "lesson" not in lab("--host", "root@big1", "ls")
     assert on_host("big1", "find $MACHINE_STORAGE_PATH/instances -path '*/lesson-0*'") == ""
 

@@ -213,6 +213,12 @@ differences: test-build
 differences-vm: test-build
 	$(WITH_TESTED) $(AS_ROOT) scripts/test/differences --machines --shrink 0 --minutes $(MINUTES) $(SEEDS)
 
+# Lets labs live with drawn failures, for MINUTES from SEED on.
+MINUTES = 40
+test-robustness: test-build
+	$(AS_ROOT) $(WITH_TESTED) PATH="$(abspath bin):$$PATH" PYTHONPATH=$(abspath Tests/Support) scripts/in-testbed \
+		$(abspath Tests/Robustness/search.py) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
+
 # The optimized packages on emulated computers. COMPUTERS has names of files in Tests/Computers.
 test-host: sudo package
 	$(AS_ROOT) scripts/test/computers .build-packages $(COMPUTERS)

@@ -175,14 +175,14 @@ let package = Package(
         // The lab file and its meaning: machines, steps, kinds of faults and of expectations. Touches no machine.
         .target(
             name: "LabFile", dependencies: ["MachineModel", "Processes"] + yaml, path: "Sources/Lab/File", resources: scripts,
-            swiftSettings: settings),
+            swiftSettings: settings, linkerSettings: [.linkedLibrary("_FoundationICU")]),
 
         // MARK: swarmd — the orchestrator in every machine
 
         .executableTarget(
             name: "swarmd",
             dependencies: [
-                "SwarmGateway", "SwarmNodeRuntime", "DockerAPI", "SwarmlabVersion", "SwarmAgent",
+                "SwarmGateway", "SwarmNodeRuntime", "DockerAPI", "SwarmlabVersion", "SwarmAgent", "Processes",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ] + nio + logging,
             path: "Sources/Swarmd/Program", swiftSettings: settings,

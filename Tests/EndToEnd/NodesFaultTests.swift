@@ -27,7 +27,7 @@ struct NodesFaultTests {
         }
     }
 
-    @Test func `a worker keeps its tasks during a slow upgrade, but not during another slow restart`() async throws {
+    @Test func `a worker keeps its tasks during a slow upgrade or restart, but not after a stop`() async throws {
         let cluster = try await Cluster(.swarmd, managers: 1, workers: 1)
         let worker = cluster[2]
         try await cluster[1].sh("docker service create -q --name web --constraint node.role==worker whoami")
@@ -37,6 +37,9 @@ struct NodesFaultTests {
         try await eventually("the worker is ready") { try await cluster.nodes().last == "node-2 Ready Active" }
         #expect(try await tasks() == former)
         try await worker.sh("systemctl restart swarmd")
+        try await eventually("the worker is ready") { try await cluster.nodes().last == "node-2 Ready Active" }
+        #expect(try await tasks() == former)
+        try await worker.sh("systemctl stop swarmd")
         try await eventually("the task is replaced") { try await tasks() != former }
     }
 

@@ -14,29 +14,18 @@ public enum LabProgram {
     /// - 2: the command could not do its work
     /// - 64: invalid arguments
     /// - 130: interrupted
+    /// - 141: the reader of the output has left
     ///
     /// - Parameter makeFleet: connects to the machines; called only by commands that need them.
     public static func main(_ arguments: [String]? = nil, fleet makeFleet: @escaping MakeFleet) async -> Never {
-        let (interruptions, interrupt) = AsyncStream<Void>.makeStream()
-        let catchInterruptions: @Sendable () -> Void = {
-            Interruption.install {
-                interrupt.yield()
-                // Most commands end before anybody could read this.
-                Thread.sleep(forTimeInterval: 0.3)
-                Terminal.printError("interrupted, cleaning up (press Ctrl-C again to stop immediately)")
-            } again: {
-                Terminal.printError("stopped without cleaning up; lab ls and docker-machine ls show what is left")
-            }
-        }
+        let end = ProgramEnd()
         let context = CommandContext(
             makeFleet: { options in
                 // A command without machines has nothing to clean up, so until now signals end the process at once.
-                catchInterruptions()
+                end.catchSignals()
                 return try await makeFleet(options)
-            }, catchInterruptions: catchInterruptions)
-        let task = Task { await run(arguments ?? Array(CommandLine.arguments.dropFirst()), in: context) }
-        Task { for await _ in interruptions { task.cancel() } }
-        Foundation.exit(await task.value)
+            }, write: end.write, catchInterruptions: end.catchSignals, outliveOutput: end.outliveOutput)
+        endProcess(status: await end.run { await run(arguments ?? Array(CommandLine.arguments.dropFirst()), in: context) })
     }
 
     /// Runs a command and returns its exit status. Cancelling the task interrupts it.
@@ -46,6 +35,7 @@ public enum LabProgram {
             do {
                 var command = try LabCommand.parseAsRoot(words)
                 if let verb = command as? any LabVerb {
+                    if verb.cleansUp { context.outliveOutput() }
                     var choice = HostChoice(verb, words)
                     if let host = try await choice.host() {
                         let remote = try await RemoteCommand(verb, choice.words, on: host)

@@ -9,13 +9,24 @@ struct ComposeVariables {
     private static let deepestDefault = 32
     /// In bytes. Variables that repeat each other can grow to any size.
     private static let maxTextLength = 1 << 20
+    /// In bytes, for all texts of a file.
+    private static let maxGrowth = 16 << 20
+    private var growth = 0
 
     init(_ values: [String: String]) { self.values = values }
 
     /// Replaces `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+other}` and `${NAME:?error}`, and `$$` by `$`.
     ///
     /// - Throws: ``LabError`` if a required variable has no value, or a reference is invalid.
-    mutating func replaced(in text: String) throws -> String { try replaced(in: text[...], depth: 0) }
+    mutating func replaced(in text: String) throws -> String {
+        let result = try replaced(in: text[...], depth: 0)
+        growth += max(result.utf8.count - text.utf8.count, 0)
+        guard growth <= Self.maxGrowth else {
+            throw LabError(
+                "the variables add more than \(Self.maxGrowth >> 20) MiB to the file: put long values into configs or secrets")
+        }
+        return result
+    }
 
     private mutating func replaced(in text: Substring, depth: Int) throws -> String {
         var (result, rest) = ("", text)

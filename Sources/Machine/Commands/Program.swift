@@ -7,14 +7,18 @@ public enum MachineProgram {
     /// Runs one command line. Ctrl-C and SIGTERM cancel it, so that it can remove unfinished machines.
     ///
     /// - Returns: the exit status, as `run`.
-    public static func main(_ words: [String], environment: [String: String]) async -> Int32 {
+    public static func main(_ words: [String], environment: [String: String]) async -> Never {
         let work = Task { await run(words, environment: environment) }
         Interruption.install {
             work.cancel()
         } again: {
             Terminal.error("Stopped. The next create or rm removes what is left.")
         }
-        return await work.value
+        let status = await work.value
+        // A closed pipe (`| head`) is not an error.
+        guard let failure = StandardStream.output.failure, !failure.isClosedPipe else { endProcess(status: status) }
+        Terminal.error("cannot write to standard output: \(failure)")
+        endProcess(status: status == 0 ? 1 : status)
     }
 
     /// Runs one command line.

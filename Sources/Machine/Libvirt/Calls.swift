@@ -2,41 +2,84 @@ internal import CLibvirt
 import Glibc
 
 // libvirt's C functions report failure by -1 or NULL and store the reason in a thread-local variable. These helpers throw it
-// immediately, before another call can overwrite it.
+// immediately, before another call can overwrite it. They take the call as a closure, to repeat it on a new connection.
+
+/// Repeats a call that has lost its connection. The handles that it uses connect again.
+func repeating<Value>(_ call: () throws(LibvirtError) -> Value) throws(LibvirtError) -> Value {
+    for _ in 1...2 {
+        do { return try call() } catch {
+            guard error.isDaemonAway else { throw error }
+        }
+    }
+    return try call()
+}
 
 /// Throws if `status` is negative, and returns it otherwise.
 @discardableResult
-func check(_ status: CInt, _ operation: @autoclosure () -> String) throws(LibvirtError) -> CInt {
-    guard status >= 0 else { throw LibvirtError.last(operation()) }
-    return status
+func check(_ status: @autoclosure () throws(LibvirtError) -> CInt, _ operation: @autoclosure () -> String) throws(LibvirtError)
+    -> CInt
+{
+    try repeating { () throws(LibvirtError) in
+        let status = try status()
+        guard status >= 0 else { throw LibvirtError.last(operation()) }
+        return status
+    }
+}
+
+/// Makes a call that changes a state. If it has to be repeated, the first attempt may have made the change already.
+///
+/// - Parameter done: the errors with which libvirt refuses a change that is in force.
+func change(
+    _ status: @autoclosure () throws(LibvirtError) -> CInt, done: [LibvirtError.Code], _ operation: @autoclosure () -> String
+) throws(LibvirtError) {
+    var attempts = 0
+    do {
+        try repeating { () throws(LibvirtError) in
+            attempts += 1
+            guard try status() >= 0 else { throw LibvirtError.last(operation()) }
+        }
+    } catch {
+        guard attempts > 1, done.contains(error.code) else { throw error }
+    }
 }
 
 /// Converts the result of a predicate: 1, 0 or -1.
-func checkBool(_ status: CInt, _ operation: @autoclosure () -> String) throws(LibvirtError) -> Bool {
-    try check(status, operation()) > 0
+func checkBool(_ status: @autoclosure () throws(LibvirtError) -> CInt, _ operation: @autoclosure () -> String)
+    throws(LibvirtError) -> Bool
+{
+    try check(status(), operation()) > 0
 }
 
 /// Throws if libvirt returned no handle.
-func checkHandle(_ handle: OpaquePointer?, _ operation: @autoclosure () -> String) throws(LibvirtError) -> OpaquePointer {
-    guard let handle else { throw LibvirtError.last(operation()) }
-    return handle
+func checkHandle<Handle>(_ handle: @autoclosure () throws(LibvirtError) -> Handle?, _ operation: @autoclosure () -> String)
+    throws(LibvirtError)
+    -> Handle
+{
+    try repeating { () throws(LibvirtError) in
+        guard let handle = try handle() else { throw LibvirtError.last(operation()) }
+        return handle
+    }
 }
 
 /// Returns the handle of a lookup, or nil if libvirt reports the code `missing`.
 func lookUp(
-    _ handle: OpaquePointer?, missing: LibvirtError.Code, _ operation: @autoclosure () -> String
+    _ handle: @autoclosure () throws(LibvirtError) -> OpaquePointer?, missing: LibvirtError.Code,
+    _ operation: @autoclosure () -> String
 ) throws(LibvirtError) -> OpaquePointer? {
-    if let handle { return handle }
-    let error = LibvirtError.last(operation())
-    if error.code == missing { return nil }
-    throw error
+    do {
+        let found: OpaquePointer = try checkHandle(handle(), operation())
+        return found
+    } catch {
+        guard error.code == missing else { throw error }
+        return nil
+    }
 }
 
 /// Copies a string that the caller has to free.
 func ownedString(
-    _ text: UnsafeMutablePointer<CChar>?, _ operation: @autoclosure () -> String
+    _ call: @autoclosure () throws(LibvirtError) -> UnsafeMutablePointer<CChar>?, _ operation: @autoclosure () -> String
 ) throws(LibvirtError) -> String {
-    guard let text else { throw LibvirtError.last(operation()) }
+    let text: UnsafeMutablePointer<CChar> = try checkHandle(call(), operation())
     defer { free(text) }
     return String(cString: text)
 }
@@ -50,7 +93,7 @@ func borrowedString(_ text: UnsafePointer<CChar>?, _ operation: @autoclosure () 
 /// Calls one of the `virConnectListAll…` functions and returns the handles, which the caller has to free.
 func ownedHandles(
     _ operation: @autoclosure () -> String,
-    _ list: (UnsafeMutablePointer<UnsafeMutablePointer<OpaquePointer?>?>) -> CInt
+    _ list: (UnsafeMutablePointer<UnsafeMutablePointer<OpaquePointer?>?>) throws(LibvirtError) -> CInt
 ) throws(LibvirtError) -> [OpaquePointer] {
     var array: UnsafeMutablePointer<OpaquePointer?>?
     let count = try check(list(&array), operation())

@@ -6,8 +6,11 @@ import Foundation
 /// Every method of this module blocks its thread until libvirt answers. That takes seconds for a starting domain or an
 /// unreachable host, so do not call them from Swift's cooperative thread pool. All types of this module are safe to use from
 /// several threads, as libvirt's handles are.
+///
+/// If the daemon restarts, calls wait for it, connect again and go on, also those of domains and other objects.
 public final class Connection: @unchecked Sendable {
-    let handle: OpaquePointer
+    private let handles: Handles
+    private let open: (_ patience: Duration) throws(LibvirtError) -> OpaquePointer
 
     /// libvirt prints every error to stderr unless a handler is set. This module throws errors instead.
     private static let silence: Void = virSetErrorFunc(nil) { _, _ in }
@@ -17,19 +20,27 @@ public final class Connection: @unchecked Sendable {
     ///   - uri: driver and host, for example `qemu:///system`, `qemu+ssh://host/system` or `test:///default`. nil selects
     ///   `LIBVIRT_DEFAULT_URI`, or else libvirt's own default (libvirt.conf, then a probe).
     ///   - readOnly: requests no permission to change anything.
+    ///   - waiting: called when the daemon has been away for a second.
     /// - Throws: ``LibvirtError/Code/libraryMissing`` on computers without libvirt, ``LibvirtError/Code/systemError`` if no daemon answers,
     ///   ``LibvirtError/Code/authFailed`` or ``LibvirtError/Code/authUnavailable`` if it refuses the client.
-    public init(uri: String? = nil, readOnly: Bool = false) throws(LibvirtError) {
+    public init(uri: String? = nil, readOnly: Bool = false, waiting: @escaping @Sendable () -> Void = {}) throws(LibvirtError) {
         let operation = uri.map { "connect to libvirt at \($0)" } ?? "connect to libvirt"
         if let reason = libvirtLoadingError() {
             throw LibvirtError(code: .libraryMissing, message: String(cString: reason), operation: operation)
         }
         _ = Self.silence
-        handle = try checkHandle(readOnly ? virConnectOpenReadOnly(uri) : virConnectOpen(uri), operation)
+        open = { (patience) throws(LibvirtError) in
+            try Outage.wait(for: uri ?? "", limit: patience, notify: waiting) { () throws(LibvirtError) in
+                guard let handle = readOnly ? virConnectOpenReadOnly(uri) : virConnectOpen(uri) else { throw .last(operation) }
+                return handle
+            }
+        }
+        handles = Handles(try open(Outage.isPlausible(for: uri ?? "") ? Outage.atFirst : .zero), free: virConnectClose)
     }
 
-    deinit {
-        virConnectClose(handle)
+    /// The open connection. If the daemon stays away, it is the broken one, with which calls fail.
+    var handle: OpaquePointer {
+        handles.newest { virConnectIsAlive($0) == 1 ? nil : try? open(Outage.afterLoss) }
     }
 
     public var uri: String {
@@ -116,7 +127,7 @@ extension Connection {
             let found = try lookUp(
                 virDomainLookupByName(handle, name), missing: .noDomain, "look up domain \(name)")
         else { return nil }
-        return try Domain(owning: found)
+        return try Domain(owning: found, on: self)
     }
 
     /// Returns the domain with this UUID, or nil if it does not exist.
@@ -125,19 +136,19 @@ extension Connection {
             let found = try lookUp(
                 virDomainLookupByUUIDString(handle, uuid), missing: .noDomain, "look up domain \(uuid)")
         else { return nil }
-        return try Domain(owning: found)
+        return try Domain(owning: found, on: self)
     }
 
     /// All domains, active or not.
     public func domains() throws(LibvirtError) -> [Domain] {
         try ownedHandles("list domains") { virConnectListAllDomains(handle, $0, 0) }
-            .map { (found) throws(LibvirtError) in try Domain(owning: found) }
+            .map { (found) throws(LibvirtError) in try Domain(owning: found, on: self) }
     }
 
     /// Defines a persistent domain, or redefines the one with the same name and UUID. Does not start it.
     /// - Throws: ``LibvirtError/Code/operationFailed`` if a domain with another UUID has the name.
     public func defineDomain(xml: String) throws(LibvirtError) -> Domain {
-        try Domain(owning: checkHandle(virDomainDefineXML(handle, xml), "define \(Domain.title(inXML: xml))"))
+        try Domain(owning: checkHandle(virDomainDefineXML(handle, xml), "define \(Domain.title(inXML: xml))"), on: self)
     }
 
     /// Creates and starts a transient domain, which disappears when it stops.
@@ -145,7 +156,7 @@ extension Connection {
     public func createDomain(xml: String, paused: Bool = false) throws(LibvirtError) -> Domain {
         let flags = paused ? VIR_DOMAIN_START_PAUSED.rawValue : 0
         return try Domain(
-            owning: checkHandle(virDomainCreateXML(handle, xml, flags), "start \(Domain.title(inXML: xml))"))
+            owning: checkHandle(virDomainCreateXML(handle, xml, flags), "start \(Domain.title(inXML: xml))"), on: self)
     }
 }
 
@@ -156,19 +167,19 @@ extension Connection {
             let found = try lookUp(
                 virNetworkLookupByName(handle, name), missing: .noNetwork, "look up network \(name)")
         else { return nil }
-        return try Network(owning: found)
+        return try Network(owning: found, on: self)
     }
 
     public func networks() throws(LibvirtError) -> [Network] {
         try ownedHandles("list networks") { virConnectListAllNetworks(handle, $0, 0) }
-            .map { (found) throws(LibvirtError) in try Network(owning: found) }
+            .map { (found) throws(LibvirtError) in try Network(owning: found, on: self) }
     }
 
     /// Defines a persistent network, or redefines the one with the same name and UUID. Does not start it.
     public func defineNetwork(xml: String) throws(LibvirtError) -> Network {
         try Network(
             owning: checkHandle(
-                virNetworkDefineXML(handle, xml), "define \(elementTitle("network", inXML: xml))"))
+                virNetworkDefineXML(handle, xml), "define \(elementTitle("network", inXML: xml))"), on: self)
     }
 }
 
@@ -179,7 +190,7 @@ extension Connection {
             let found = try lookUp(
                 virStoragePoolLookupByName(handle, name), missing: .noStoragePool, "look up storage pool \(name)")
         else { return nil }
-        return try StoragePool(owning: found)
+        return try StoragePool(owning: found, on: self)
     }
 
     /// Creates the pool's directory, and a transient pool for it, which disappears when it stops.
@@ -188,13 +199,13 @@ extension Connection {
         let flags = builds ? VIR_STORAGE_POOL_CREATE_WITH_BUILD.rawValue : 0
         return try StoragePool(
             owning: checkHandle(
-                virStoragePoolCreateXML(handle, xml, flags), "create \(elementTitle("storage pool", inXML: xml))"))
+                virStoragePoolCreateXML(handle, xml, flags), "create \(elementTitle("storage pool", inXML: xml))"), on: self)
     }
 
     /// Defines a persistent storage pool. Neither builds nor starts it.
     public func defineStoragePool(xml: String) throws(LibvirtError) -> StoragePool {
         try StoragePool(
             owning: checkHandle(
-                virStoragePoolDefineXML(handle, xml, 0), "define \(elementTitle("storage pool", inXML: xml))"))
+                virStoragePoolDefineXML(handle, xml, 0), "define \(elementTitle("storage pool", inXML: xml))"), on: self)
     }
 }

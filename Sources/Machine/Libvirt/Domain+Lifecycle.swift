@@ -22,8 +22,9 @@ extension Domain {
     /// - Parameter paused: leaves the processors halted until ``resume()``.
     /// - Throws: ``LibvirtError/Code/operationInvalid`` if the domain is already running.
     public func start(paused: Bool = false) throws(LibvirtError) {
-        try check(
-            virDomainCreateWithFlags(handle, paused ? VIR_DOMAIN_START_PAUSED.rawValue : 0), "start domain \(name)")
+        try change(
+            virDomainCreateWithFlags(handle, paused ? VIR_DOMAIN_START_PAUSED.rawValue : 0), done: [.operationInvalid],
+            "start domain \(name)")
     }
 
     /// Requests a shutdown through the guest agent or else the power button, and returns immediately. ``state()`` shows when the guest is
@@ -34,7 +35,7 @@ extension Domain {
 
     /// Powers the domain off immediately. A transient domain disappears.
     public func destroy() throws(LibvirtError) {
-        try check(virDomainDestroyFlags(handle, 0), "stop domain \(name)")
+        try change(virDomainDestroyFlags(handle, 0), done: [.operationInvalid, .noDomain], "stop domain \(name)")
     }
 
     /// Kills a container's process 1, and thereby all of its processes. Unlike ``destroy()``, it does not ask them to end.
@@ -44,11 +45,22 @@ extension Domain {
     }
 
     /// True if libvirt finds a container's process 1.
-    public var hasInit: Bool { virDomainSendProcessSignal(handle, 1, VIR_DOMAIN_PROCESS_SIGNAL_NOP.rawValue, 0) == 0 }
+    public var hasInit: Bool {
+        get throws(LibvirtError) {
+            do {
+                try check(
+                    virDomainSendProcessSignal(handle, 1, VIR_DOMAIN_PROCESS_SIGNAL_NOP.rawValue, 0), "signal domain \(name)")
+                return true
+            } catch {
+                if error.isDaemonAway { throw error }
+                return false
+            }
+        }
+    }
 
     /// Removes the definition. A running domain becomes transient; disks remain.
     public func undefine(_ options: UndefineOptions = .everything) throws(LibvirtError) {
-        try check(virDomainUndefineFlags(handle, options.rawValue), "remove domain \(name)")
+        try change(virDomainUndefineFlags(handle, options.rawValue), done: [.noDomain], "remove domain \(name)")
     }
 
     public func suspend() throws(LibvirtError) {

@@ -3,19 +3,21 @@ internal import CLibvirt
 /// A reference to a libvirt domain (a virtual machine). Other clients may change or remove the domain at any time; calls then
 /// throw ``LibvirtError/Code/noDomain``.
 public final class Domain: @unchecked Sendable {
-    let handle: OpaquePointer
+    private let reference: Reference
     public let name: String
     public let uuid: String
 
     /// Takes ownership of the handle.
-    init(owning handle: OpaquePointer) throws(LibvirtError) {
-        self.handle = handle
+    init(owning handle: OpaquePointer, on connection: Connection) throws(LibvirtError) {
         (name, uuid) = try identity(
             of: handle, "domain", name: virDomainGetName, uuid: virDomainGetUUIDString, free: virDomainFree)
+        let kind = Reference.Kind(
+            connection: virDomainGetConnect, lookUp: { virDomainLookupByUUIDString($0, $1) }, free: virDomainFree)
+        reference = Reference(owning: handle, key: uuid, kind: kind, on: connection)
     }
 
-    deinit {
-        virDomainFree(handle)
+    var handle: OpaquePointer {
+        get throws(LibvirtError) { try reference.handle }
     }
 
     static func title(inXML xml: String) -> String {
@@ -26,9 +28,8 @@ public final class Domain: @unchecked Sendable {
     public var id: Int? {
         get throws(LibvirtError) {
             // The handle caches its id, so look the domain up again.
-            guard let connection = virDomainGetConnect(handle),
-                let fresh = virDomainLookupByUUIDString(connection, uuid)
-            else { throw LibvirtError.last("read the id of domain \(name)") }
+            let fresh = try checkHandle(
+                virDomainLookupByUUIDString(reference.connection.handle, uuid), "read the id of domain \(name)")
             defer { virDomainFree(fresh) }
             let id = virDomainGetID(fresh)
             return id == UInt32.max ? nil : Int(id)
@@ -57,6 +58,14 @@ public final class Domain: @unchecked Sendable {
     public func xml(inactive: Bool = false, migratable: Bool = false) throws(LibvirtError) -> String {
         let flags = (inactive ? VIR_DOMAIN_XML_INACTIVE.rawValue : 0) | (migratable ? VIR_DOMAIN_XML_MIGRATABLE.rawValue : 0)
         return try ownedString(virDomainGetXMLDesc(handle, flags), "read the definition of domain \(name)")
+    }
+
+    /// Returns the domain XML, or nil if the domain has gone.
+    public func xmlIfPresent(inactive: Bool = false) throws(LibvirtError) -> String? {
+        do { return try xml(inactive: inactive) } catch {
+            guard error.code == .noDomain else { throw error }
+            return nil
+        }
     }
 
     /// True if the domain starts with the host.
@@ -119,7 +128,14 @@ extension Domain {
     ///   ``LibvirtError/Code/operationInvalid`` if the domain is not running, ``LibvirtError/Code/argumentUnsupported`` if it has
     ///   no agent channel, ``LibvirtError/Code/internalError`` with the agent's message if the agent refuses.
     public func agentCommand(_ json: String, timeout: Int32) throws(LibvirtError) -> String {
-        try ownedString(virDomainQemuAgentCommand(handle, json, timeout, 0), "ask the guest agent of domain \(name)")
+        let answer = virDomainQemuAgentCommand(try workingHandle(), json, timeout, 0)
+        return try ownedString(answer, "ask the guest agent of domain \(name)")
+    }
+
+    /// Returns a handle that has just worked, for commands that must not be sent twice.
+    private func workingHandle() throws(LibvirtError) -> OpaquePointer {
+        _ = try isPersistent
+        return try handle
     }
 }
 
@@ -129,7 +145,7 @@ extension Domain {
     /// Errors from QEMU are returned as `{"error":…}`, not thrown. libvirt marks the domain as tainted.
     public func monitorCommand(_ json: String) throws(LibvirtError) -> String {
         var answer: UnsafeMutablePointer<CChar>?
-        let status = virDomainQemuMonitorCommand(handle, json, &answer, 0)
+        let status = virDomainQemuMonitorCommand(try workingHandle(), json, &answer, 0)
         try check(status, "send a monitor command to domain \(name)")
         return try ownedString(answer, "read the monitor's answer of domain \(name)")
     }
@@ -140,7 +156,7 @@ extension Domain {
         var answer: UnsafeMutablePointer<CChar>?
         var descriptors = files.map { UInt32(bitPattern: $0) }
         let status = virDomainQemuMonitorCommandWithFiles(
-            handle, json, UInt32(descriptors.count), &descriptors, nil, nil, &answer, 0)
+            try workingHandle(), json, UInt32(descriptors.count), &descriptors, nil, nil, &answer, 0)
         try check(status, "send a monitor command with files to domain \(name)")
         return try ownedString(answer, "read the monitor's answer of domain \(name)")
     }

@@ -10,6 +10,8 @@ public struct LibvirtError: Error, CustomStringConvertible, Equatable, Sendable 
     public var operation: String
     /// The `errno` of the failed system call, if ``code`` is ``Code/systemError``; 0 if unknown.
     public var systemError: Int32 = 0
+    /// True if the connection to the daemon has failed, so that the error says nothing about the operation.
+    public var isDaemonAway = false
 
     public var description: String {
         "cannot \(operation): \(message)"
@@ -25,7 +27,9 @@ extension LibvirtError {
         let message = error.pointee.message.map { String(cString: $0) } ?? "libvirt gave no reason"
         let code = Code(rawValue: error.pointee.code)
         return LibvirtError(
-            code: code, message: message, operation: operation, systemError: code == .systemError ? max(error.pointee.int1, 0) : 0
+            code: code, message: message, operation: operation,
+            systemError: code == .systemError ? max(error.pointee.int1, 0) : 0,
+            isDaemonAway: error.pointee.domain == VIR_FROM_RPC.rawValue
         )
     }
 

@@ -3,19 +3,21 @@ import Glibc
 
 /// A libvirt network: a bridge with DHCP and DNS by dnsmasq, and optionally NAT.
 public final class Network: @unchecked Sendable {
-    let handle: OpaquePointer
+    private let reference: Reference
     public let name: String
     public let uuid: String
 
     /// Takes ownership of the handle.
-    init(owning handle: OpaquePointer) throws(LibvirtError) {
-        self.handle = handle
+    init(owning handle: OpaquePointer, on connection: Connection) throws(LibvirtError) {
         (name, uuid) = try identity(
             of: handle, "network", name: virNetworkGetName, uuid: virNetworkGetUUIDString, free: virNetworkFree)
+        let kind = Reference.Kind(
+            connection: virNetworkGetConnect, lookUp: { virNetworkLookupByUUIDString($0, $1) }, free: virNetworkFree)
+        reference = Reference(owning: handle, key: uuid, kind: kind, on: connection)
     }
 
-    deinit {
-        virNetworkFree(handle)
+    var handle: OpaquePointer {
+        get throws(LibvirtError) { try reference.handle }
     }
 
     public var isActive: Bool {
@@ -45,16 +47,16 @@ public final class Network: @unchecked Sendable {
     /// - Throws: ``LibvirtError/Code/operationInvalid`` if it is active, ``LibvirtError/Code/internalError`` if another interface
     ///   of the host uses its addresses.
     public func start() throws(LibvirtError) {
-        try check(virNetworkCreate(handle), "start network \(name)")
+        try change(virNetworkCreate(handle), done: [.operationInvalid], "start network \(name)")
     }
 
     /// Stops the network. Its domains lose their link until they are reconnected.
     public func destroy() throws(LibvirtError) {
-        try check(virNetworkDestroy(handle), "stop network \(name)")
+        try change(virNetworkDestroy(handle), done: [.operationInvalid, .noNetwork], "stop network \(name)")
     }
 
     public func undefine() throws(LibvirtError) {
-        try check(virNetworkUndefine(handle), "remove network \(name)")
+        try change(virNetworkUndefine(handle), done: [.noNetwork], "remove network \(name)")
     }
 
     public func setAutostart(_ on: Bool) throws(LibvirtError) {

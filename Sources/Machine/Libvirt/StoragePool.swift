@@ -2,19 +2,21 @@ internal import CLibvirt
 
 /// A libvirt storage pool, in this project a directory with disks.
 public final class StoragePool: @unchecked Sendable {
-    let handle: OpaquePointer
+    private let reference: Reference
     public let name: String
     public let uuid: String
 
     /// Takes ownership of the handle.
-    init(owning handle: OpaquePointer) throws(LibvirtError) {
-        self.handle = handle
+    init(owning handle: OpaquePointer, on connection: Connection) throws(LibvirtError) {
         (name, uuid) = try identity(
             of: handle, "storage pool", name: virStoragePoolGetName, uuid: virStoragePoolGetUUIDString, free: virStoragePoolFree)
+        let kind = Reference.Kind(
+            connection: virStoragePoolGetConnect, lookUp: { virStoragePoolLookupByUUIDString($0, $1) }, free: virStoragePoolFree)
+        reference = Reference(owning: handle, key: uuid, kind: kind, on: connection)
     }
 
-    deinit {
-        virStoragePoolFree(handle)
+    var handle: OpaquePointer {
+        get throws(LibvirtError) { try reference.handle }
     }
 
     public var isActive: Bool {
@@ -29,12 +31,12 @@ public final class StoragePool: @unchecked Sendable {
     }
 
     public func start() throws(LibvirtError) {
-        try check(virStoragePoolCreate(handle, 0), "start storage pool \(name)")
+        try change(virStoragePoolCreate(handle, 0), done: [.operationInvalid], "start storage pool \(name)")
     }
 
     /// Stops the pool; its files remain.
     public func destroy() throws(LibvirtError) {
-        try check(virStoragePoolDestroy(handle), "stop storage pool \(name)")
+        try change(virStoragePoolDestroy(handle), done: [.operationInvalid, .noStoragePool], "stop storage pool \(name)")
     }
 
     /// Removes the definition; the files remain.
@@ -94,12 +96,14 @@ extension StoragePool {
                 virStorageVolLookupByName(handle, volume), missing: .noStorageVolume,
                 "look up volume \(volume) in storage pool \(name)")
         else { return nil }
-        return try StorageVolume(owning: found)
+        return try StorageVolume(owning: found, on: reference.connection)
     }
 
     public func volumes() throws(LibvirtError) -> [StorageVolume] {
-        try ownedHandles("list the volumes of storage pool \(name)") { virStoragePoolListAllVolumes(handle, $0, 0) }
-            .map { (found) throws(LibvirtError) in try StorageVolume(owning: found) }
+        try ownedHandles("list the volumes of storage pool \(name)") { (list) throws(LibvirtError) in
+            virStoragePoolListAllVolumes(try handle, list, 0)
+        }
+        .map { (found) throws(LibvirtError) in try StorageVolume(owning: found, on: reference.connection) }
     }
 
     /// Creates a volume from a `<volume>` document.
@@ -108,6 +112,6 @@ extension StoragePool {
         try StorageVolume(
             owning: checkHandle(
                 virStorageVolCreateXML(handle, xml, 0),
-                "create \(elementTitle("volume", inXML: xml)) in storage pool \(name)"))
+                "create \(elementTitle("volume", inXML: xml)) in storage pool \(name)"), on: reference.connection)
     }
 }

@@ -3,15 +3,14 @@ import Glibc
 
 /// A disk in a storage pool.
 public final class StorageVolume: @unchecked Sendable {
-    let handle: OpaquePointer
+    private let reference: Reference
     /// Unique in the pool.
     public let name: String
     /// Unique on the host.
     public let key: String
 
     /// Takes ownership of the handle.
-    init(owning handle: OpaquePointer) throws(LibvirtError) {
-        self.handle = handle
+    init(owning handle: OpaquePointer, on connection: Connection) throws(LibvirtError) {
         do {
             name = try borrowedString(virStorageVolGetName(handle), "read a volume's name")
             key = try borrowedString(virStorageVolGetKey(handle), "read a volume's key")
@@ -19,10 +18,20 @@ public final class StorageVolume: @unchecked Sendable {
             virStorageVolFree(handle)
             throw error
         }
+        let kind = Reference.Kind(
+            connection: virStorageVolGetConnect, lookUp: { virStorageVolLookupByKey($0, $1) }, free: virStorageVolFree)
+        reference = Reference(owning: handle, key: key, kind: kind, on: connection)
     }
 
-    deinit {
-        virStorageVolFree(handle)
+    var handle: OpaquePointer {
+        get throws(LibvirtError) { try reference.handle }
+    }
+
+    /// Returns a stream and the volume's handle on the same connection. A stream cannot move to another, so this first tries it.
+    private func newStream(_ operation: String) throws(LibvirtError) -> (volume: OpaquePointer, stream: OpaquePointer) {
+        _ = try path
+        let volume = try handle
+        return (volume, try checkHandle(virStreamNew(virStorageVolGetConnect(volume), 0), operation))
     }
 
     /// The path on the host.
@@ -45,7 +54,7 @@ public final class StorageVolume: @unchecked Sendable {
 
     /// Deletes the volume with its file.
     public func delete() throws(LibvirtError) {
-        try check(virStorageVolDelete(handle, 0), "delete volume \(name)")
+        try change(virStorageVolDelete(handle, 0), done: [.noStorageVolume], "delete volume \(name)")
     }
 
     /// Grows the volume to this capacity. Shrinking is an error.
@@ -67,9 +76,9 @@ extension StorageVolume {
     /// - Parameter body: called on this thread; returns false to cancel the download, which throws.
     public func download(_ body: (UnsafeRawBufferPointer) -> Bool) throws(LibvirtError) {
         let operation = "download volume \(name)"
-        let stream = try checkHandle(virStreamNew(virStorageVolGetConnect(handle), 0), operation)
+        let (volume, stream) = try newStream(operation)
         defer { virStreamFree(stream) }
-        try check(virStorageVolDownload(handle, stream, 0, 0, 0), operation)
+        try check(virStorageVolDownload(volume, stream, 0, 0, 0), operation)
         let status = withoutActuallyEscaping(body) { body in
             var sink = DownloadSink(body: body)
             return withUnsafeMutablePointer(to: &sink) { virStreamRecvAll(stream, DownloadSink.receive, $0) }
@@ -81,12 +90,14 @@ extension StorageVolume {
 
     /// Returns the whole content. For small volumes.
     public func contents() throws(LibvirtError) -> [UInt8] {
-        var bytes: [UInt8] = []
-        try download { piece in
-            bytes.append(contentsOf: piece)
-            return true
+        try repeating { () throws(LibvirtError) in
+            var bytes: [UInt8] = []
+            try download { piece in
+                bytes.append(contentsOf: piece)
+                return true
+            }
+            return bytes
         }
-        return bytes
     }
 }
 
@@ -120,11 +131,11 @@ extension StorageVolume {
         let size = lseek(file, 0, SEEK_END)
         guard size >= 0, lseek(file, 0, SEEK_SET) == 0 else { throw LibvirtError.system(errno, operation) }
 
-        let stream = try checkHandle(virStreamNew(virStorageVolGetConnect(handle), 0), operation)
+        let (volume, stream) = try newStream(operation)
         defer { virStreamFree(stream) }
         try check(
             virStorageVolUpload(
-                handle, stream, 0, UInt64(size), VIR_STORAGE_VOL_UPLOAD_SPARSE_STREAM.rawValue), operation)
+                volume, stream, 0, UInt64(size), VIR_STORAGE_VOL_UPLOAD_SPARSE_STREAM.rawValue), operation)
         let status = withoutActuallyEscaping(progress) { progress in
             var source = UploadSource(file: file, progress: progress)
             return withUnsafeMutablePointer(to: &source) { source in

@@ -36,11 +36,21 @@ public struct Customization: Sendable, Equatable {
     /// Replaces each script that is only a relative path, such as `./setup.sh`, by the text of that file.
     mutating func readScripts(in folder: URL) {
         scripts = scripts.map { script in
-            guard let path = Self.path(of: script), !isCopied(path),
-                let text = try? String(contentsOfFile: PathPair.absolute(path, in: folder), encoding: .utf8)
-            else { return script }
-            return String(text.trimmingPrefix("\u{feff}"))
+            guard let path = Self.path(of: script), !isCopied(path) else { return script }
+            return Self.script(at: PathPair.absolute(path, in: folder)) ?? script
         }
+    }
+
+    /// The files that ``script(at:)`` reads, for messages.
+    package static let scriptRule = "text file in UTF-8 of at most \(maxScriptBytes >> 20) MiB"
+    private static let maxScriptBytes = 4 << 20
+
+    /// Returns the text of a script; nil unless it is a readable file that obeys ``scriptRule``.
+    package static func script(at path: String) -> String? {
+        guard let file = FileHandle(forReadingAtPath: path), let data = try? (file.read(upToCount: maxScriptBytes + 1) ?? Data()),
+            data.count <= maxScriptBytes, let text = String(validating: data, as: UTF8.self)
+        else { return nil }
+        return String(text.trimmingPrefix("\u{feff}"))
     }
 
     /// The reason why a part of the provisioning would fail; nil if there is none.
@@ -50,7 +60,7 @@ public struct Customization: Sendable, Equatable {
         }
         // An earlier script may have written the file.
         if let path = scripts.first.flatMap(Self.path), !isCopied(path) {
-            return "the provisioning script \(path) is no text file in UTF-8 beside the lab file"
+            return "the provisioning script \(path) is no \(Self.scriptRule) beside the lab file"
         }
         return scripts.lazy.compactMap { $0.firstMatch(of: #/\$\{machine\.[^}\s]*\}/#) }.first.map {
             "provisioning cannot use \($0.0), because it comes before the machines: use it in a step"

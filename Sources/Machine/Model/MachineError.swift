@@ -7,6 +7,8 @@ public enum MachineError: Error, CustomStringConvertible, Sendable, Equatable {
     case alreadyExists(String)
     /// `config.json` cannot be read. The text is the reason.
     case unreadable(String)
+    /// libvirt has answered that it has no domain for the machine. Its disk may still exist.
+    case domainMissing(machine: String, domain: String)
     case hostNotRunning
     case alreadyRunning(String)
     case alreadyStopped(String)
@@ -31,6 +33,9 @@ public enum MachineError: Error, CustomStringConvertible, Sendable, Equatable {
             """
         case .alreadyExists(let name): "Docker machine \"\(name)\" already exists"
         case .unreadable(let reason): reason
+        case .domainMissing(let name, let domain):
+            "the libvirt domain \"\(domain)\" is missing: \"\(Program.name) start \(name)\" recreates it from its disk, "
+                + "\"\(Program.name) rm \(name)\" removes the machine"
         case .hostNotRunning: "Host is not running"
         case .alreadyRunning(let name): "Machine \"\(name)\" is already running."
         case .alreadyStopped(let name): "Machine \"\(name)\" is already stopped."

@@ -1,4 +1,4 @@
 import Foundation
 import MachineCommands
 
-exit(await MachineProgram.main(CommandLine.arguments, environment: ProcessInfo.processInfo.environment))
+await MachineProgram.main(CommandLine.arguments, environment: ProcessInfo.processInfo.environment)

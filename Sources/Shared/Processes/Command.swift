@@ -17,6 +17,8 @@ public struct Command: Sendable {
     /// Standard input.
     public var input: Data?
     public var timeout: Duration?
+    /// If false, the result has no output: only the handler of ``run(output:started:)`` receives it.
+    public var keepsOutput = true
 
     public init(_ executable: String, _ arguments: [String] = []) {
         self.executable = executable
@@ -167,8 +169,8 @@ extension Command {
             ) { execution in
                 try started(execution.processIdentifier.value)
                 async let written: Void = Self.write(input ?? Data(), to: execution.standardInputWriter)
-                async let errors = Self.collect(execution.standardError, .standardError, output)
-                let out = try await Self.collect(execution.standardOutput, .standardOutput, output)
+                async let errors = collect(execution.standardError, .standardError, output)
+                let out = try await collect(execution.standardOutput, .standardOutput, output)
                 try await written
                 return (out, try await errors)
             }
@@ -194,7 +196,7 @@ extension Command {
     /// Turns writing to a program that has exited into an error instead of a fatal signal.
     private static let ignoreBrokenPipes: Void = { _ = signal(SIGPIPE, SIG_IGN) }()
 
-    private static func collect(
+    private func collect(
         _ sequence: SubprocessOutputSequence, _ stream: OutputStream,
         _ output: (@Sendable (OutputStream, Data) -> Void)?
     ) async throws -> Data {
@@ -202,7 +204,7 @@ extension Command {
         for try await buffer in sequence {
             let piece = buffer.withUnsafeBytes { Data($0) }
             output?(stream, piece)
-            all.append(piece)
+            if keepsOutput { all.append(piece) }
         }
         return all
     }

@@ -36,7 +36,7 @@ extension ClusterNode: AgentHost {
         state = .removed(node)
     }
 
-    /// Asks the leader to wait for this node during an upgrade. Before another stop, a faithful swarm takes the node's tasks out of load
+    /// Asks the leader to wait for this node during an upgrade or a restart. Before another stop, a faithful swarm takes the node's tasks out of load
     /// balancing, as Docker's nodes do when they leave the gossip.
     public func announceStop(isUpgrade: Bool) async {
         guard state.hasSession, isUpgrade || state.isFaithful else { return }

@@ -97,7 +97,9 @@ struct Serve: AsyncParsableCommand {
             tasks.addTask { await metrics.run() }
             tasks.addTask {
                 await stop.wait()
-                if !Task.isCancelled { await node.announceStop(isUpgrade: programPath != pathAtStart) }
+                guard !Task.isCancelled else { return }
+                let returns = programPath != pathAtStart ? true : await ServiceManager.isRestarting()
+                await node.announceStop(isUpgrade: returns)
             }
             try await tasks.next()
             ServiceManager.notify("STOPPING=1")

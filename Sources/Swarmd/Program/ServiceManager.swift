@@ -1,7 +1,16 @@
 import Glibc
+import Processes
 
 /// The service manager that started this program, usually systemd: sd_notify(3).
 enum ServiceManager {
+    /// Returns true if systemd stops this program in order to start it again.
+    static func isRestarting() async -> Bool {
+        guard getenv("NOTIFY_SOCKET") != nil else { return false }
+        var jobs = Command("systemctl", ["list-jobs", "--no-legend", "swarmd.service"])
+        jobs.timeout = .seconds(5)
+        return (try? await jobs.output())?.split(separator: " ").contains("restart") ?? false
+    }
+
     static func notify(_ message: String) {
         guard let path = getenv("NOTIFY_SOCKET").map({ String(cString: $0) }), path.first == "/" || path.first == "@" else {
             return

@@ -14,4 +14,10 @@ import Testing
         let error = #expect(throws: LabError.self) { try ComposeFolder(text).stack() }
         #expect("\(try #require(error))".contains(cause))
     }
+
+    @Test func `variables cannot multiply without a limit`() throws {
+        var variables = ComposeVariables(["LONG": String(repeating: "x", count: 1_000_000)])
+        let error = #expect(throws: LabError.self) { for _ in 1...100 { _ = try variables.replaced(in: "$LONG") } }
+        #expect(error?.description.contains("more than 16 MiB") == true)
+    }
 }

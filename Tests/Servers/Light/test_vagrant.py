@@ -183,6 +183,7 @@ def test_a_server_that_has_ended_is_noticed_and_started_again(repair: str) -> No
         ("provision: {files: 'missing:/etc/x'}", "missing does not exist"),
         ("provision: {files: 'lab.yaml:/etc/x:ro'}", "only shared folders can be read-only"),
         ("provision: {run: ./missing.sh}", "./missing.sh is no text file"),
+        ("provision: {run: ../../../../../../../../dev/zero}", "of at most 4 MiB"),
         ("provision: {run: 'echo ${machine.m1.ip}'}", "use it in a step"),
     ],
 )

@@ -87,7 +87,11 @@ struct RemoteCommand {
         let call = try await prepare(words, alsoReading: archives)
         let (lab, connection) = (lab, connection)
         // Its own task, because an interrupted command first cleans up.
-        let task = Task { try await connection.command(call.script).run(output: output).status }
+        let task = Task {
+            var command = connection.command(call.script)
+            command.keepsOutput = false
+            return try await command.run(output: output).status
+        }
         let status = try await withTaskCancellationHandler {
             try await task.value
         } onCancel: {

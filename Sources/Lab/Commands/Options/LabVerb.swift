@@ -4,6 +4,12 @@ import ArgumentParser
 protocol LabVerb: AsyncParsableCommand, Sendable {
     var options: LabOptions { get }
     var remote: RemoteUse { get }
+    /// True if the command finishes its work even if it cannot print.
+    var cleansUp: Bool { get }
+}
+
+extension LabVerb {
+    var cleansUp: Bool { false }
 }
 
 /// The needs of a command on another computer. Nothing has a default, so a new command has to decide everything.

@@ -13,6 +13,8 @@ struct Down: ReportingVerb {
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
+    var cleansUp: Bool { true }
+
     var remote: RemoteUse { .init(lab: lab, placement: .removing, reads: [], writes: [], relay: .output) }
 
     func perform() async throws -> LabReport {

@@ -39,9 +39,12 @@ struct List: LabVerb {
             return
         }
         var rows: [[String]] = []
+        var problems = Set<String>()
+        defer { problems.sorted().forEach { Terminal.printError($0) } }
         for store in options.visibleStores {
             let labs = LabStore(root: store.root).labs()
             let present = labs.isEmpty ? [] : try await options.fleet(of: store).machines()
+            problems.formUnion(labs.flatMap { present.filter($0.has) }.compactMap(\.problem))
             rows += labs.map { Self.row($0, present.filter($0.has), instance: store.instanceName) }
         }
         rows = rows.map { $0 + [""] } + others.rows
@@ -63,6 +66,7 @@ struct List: LabVerb {
     }
 
     private static func state(_ lab: LabState, _ machines: [FleetMachine]) -> String {
+        if machines.contains(where: { $0.problem != nil }) { return "unknown" }
         if machines.contains(where: \.isSuspended) {
             return machines.contains { $0.state == .running } ? "partly suspended" : "suspended"
         }

@@ -19,6 +19,8 @@ struct ListCheckpoints: LabVerb {
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
+    var cleansUp: Bool { true }
+
     var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [], relay: .output) }
 
     func run() async throws {

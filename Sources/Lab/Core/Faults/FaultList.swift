@@ -39,7 +39,7 @@ public struct FaultList: Sendable {
     }
 
     private func save(_ entries: [ActiveFault]) throws {
-        try JSONEncoder().encode(entries).write(to: lab.store.faultFile(lab.name), options: .atomic)
+        try lab.store.reserve(lab.name).write(JSONEncoder().encode(entries), to: lab.store.faultFile(lab.name))
     }
 
     // MARK: Changes

@@ -95,6 +95,9 @@ public protocol Fleet: Sendable {
         output: @escaping OutputHandler
     ) async throws -> CommandResult
 
+    /// Runs a command as ``run(_:on:input:timeout:output:)`` does, but keeps none of its output. Returns its exit status.
+    func stream(_ command: String, on name: String, timeout: Duration, output: @escaping OutputHandler) async throws -> Int32
+
     /// The variables with which `docker-machine` finds these machines, in commands and shells on the host.
     var hostVariables: [String: String] { get }
 
@@ -156,6 +159,12 @@ public protocol Fleet: Sendable {
 }
 
 extension Fleet {
+    public func stream(_ command: String, on name: String, timeout: Duration, output: @escaping OutputHandler) async throws
+        -> Int32
+    {
+        try await run(command, on: name, input: nil, timeout: timeout, output: output).status
+    }
+
     /// Runs the command without input, for fleets that have no terminal.
     public func runAttached(_ command: String, on name: String, output: @escaping OutputHandler) async throws -> Int32 {
         try await run(command, on: name, input: nil, timeout: .seconds(86400), output: output).status

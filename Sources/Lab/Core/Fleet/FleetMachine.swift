@@ -1,12 +1,21 @@
+import LabFile
 import MachineModel
 
 /// The current state of a machine.
 public struct FleetMachine: Sendable, Equatable {
+    /// The answer to the question about a machine's state.
+    public enum Presence: Sendable, Equatable {
+        case present(MachineState)
+        /// The store has an entry, but the machine and its disk are proved to be gone.
+        case absent
+        /// The question has failed, for this reason. Nothing may be repaired or removed because of that.
+        case unknown(String)
+    }
+
     public var name: String
     /// Distinguishes a machine from an earlier one with the same name; nil for drivers without such an ID.
     public var id: String?
-    /// Nil if the store has an entry, but the virtual machine no longer exists.
-    public var state: MachineState?
+    public var presence: Presence
     /// The IPv4 address; nil unless the machine is running.
     public var address: String?
     /// `tcp://ADDRESS:2376`; nil unless the machine is running.
@@ -27,12 +36,43 @@ public struct FleetMachine: Sendable, Equatable {
     ) {
         self.name = name
         self.id = id
-        self.state = state
+        self.presence = state.map(Presence.present) ?? .absent
         self.address = address
         self.url = url
         self.network = network
     }
 
+    /// Nil only for a machine that is ``Presence/absent``.
+    public var state: MachineState? {
+        get {
+            switch presence {
+            case .present(let state): state
+            case .absent: nil
+            case .unknown: .error
+            }
+        }
+        set { presence = newValue.map(Presence.present) ?? .absent }
+    }
+
+    /// The reason why the state is unknown.
+    public var problem: String? {
+        guard case .unknown(let reason) = presence else { return nil }
+        return reason
+    }
+
     /// The state in docker-machine's wording.
     public var stateName: String { state?.rawValue ?? "Not Found" }
+}
+
+extension [FleetMachine] {
+    /// Returns the machines with these names.
+    ///
+    /// - Throws: ``LabError`` if the state of one is unknown.
+    package func known(among names: some Collection<String>) throws -> [FleetMachine] {
+        let chosen = filter { names.contains($0.name) }
+        for machine in chosen {
+            if let problem = machine.problem { throw LabError("the state of machine \"\(machine.name)\" is unknown: \(problem)") }
+        }
+        return chosen
+    }
 }

@@ -30,11 +30,14 @@ public struct LibvirtFleet: Fleet {
     private static func describe(_ name: String, _ loaded: Result<Machine, any Error>) async -> FleetMachine {
         guard let machine = try? loaded.get() else { return FleetMachine(name: name, state: .error) }
         let (id, network) = (machine.configuration.driver.domainUUID, machine.configuration.driver.network)
-        guard let state = try? await machine.state() else {
-            return FleetMachine(name: name, id: id, state: nil, network: network)
+        var described = FleetMachine(name: name, id: id, state: nil, network: network)
+        do {
+            guard let state = try await machine.stateIfPresent() else { return described }
+            described.presence = .present(state)
+            (described.address, described.url) = (machine.address(in: state), machine.url(in: state))
+        } catch {
+            described.presence = .unknown("\(error)")
         }
-        var described = FleetMachine(
-            name: name, id: id, state: state, address: machine.address(in: state), url: machine.url(in: state), network: network)
         let driver = machine.configuration.driver
         (described.reservedAddress, described.subnet) = (driver.ipAddress.isEmpty ? nil : driver.ipAddress, driver.hostOnlyCIDR)
         described.furtherAddresses = machine.configuration.driver.cards?.compactMap(\.address) ?? []
@@ -95,11 +98,24 @@ public struct LibvirtFleet: Fleet {
         _ command: String, on name: String, input: Data?, timeout: Duration,
         output: @escaping OutputHandler
     ) async throws -> CommandResult {
+        try await run(command, on: name, input: input, timeout: timeout, keepsOutput: true, output: output)
+    }
+
+    public func stream(_ command: String, on name: String, timeout: Duration, output: @escaping OutputHandler) async throws
+        -> Int32
+    {
+        try await run(command, on: name, input: nil, timeout: timeout, keepsOutput: false, output: output).status
+    }
+
+    private func run(
+        _ command: String, on name: String, input: Data?, timeout: Duration, keepsOutput: Bool, output: @escaping OutputHandler
+    ) async throws -> CommandResult {
         let machine = try machines.machine(name)
         _ = try await machine.address()
         try await SharedFolders(machine).revive()
         var client = machine.ssh
         client.sharesConnection = true
+        client.keepsOutput = keepsOutput
         do {
             return try await client.run(command, input: input, timeout: timeout, output: output)
         } catch CommandError.timedOut { throw CommandTimedOut(after: timeout) }

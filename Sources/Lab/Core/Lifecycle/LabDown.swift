@@ -30,7 +30,12 @@ public struct LabDown: Sendable {
         for machine in state.machines where !present.contains(machine) { try await fleet.remove(machine) }
         var remaining = present
         // The cause of a failure may be temporary.
-        for _ in 1...3 where !remaining.isEmpty { remaining = try await remove(remaining) }
+        do {
+            for _ in 1...3 where !remaining.isEmpty { remaining = try await remove(remaining) }
+        } catch is CancellationError {
+            events(.note("Lab \"\(name)\" is only partly removed; \(store.command("down", name)) removes the rest"))
+            throw CancellationError()
+        }
         guard remaining.isEmpty else {
             throw LabError(
                 "cannot remove \(remaining.sorted().joined(separator: ", ")); fix the cause and repeat \(store.command("down", name)), "
@@ -51,16 +56,17 @@ public struct LabDown: Sendable {
         _ = try await run()
     }
 
-    /// Removes machines, and continues after failures.
+    /// Removes machines, and continues after failures. A cancellation leaves each machine whole, or removed.
     ///
     /// - Returns: the machines that cannot be removed.
     private func remove(_ machines: [String]) async throws -> [String] {
         let failed = Collected()
         let (fleet, events) = (fleet, events)
         try await forEachConcurrently(machines, limit: parallel) { machine in
+            try Task.checkCancellation()
             events(.machine(machine, "removing"))
             do {
-                try await fleet.remove(machine)
+                try await uninterrupted { try await fleet.remove(machine) }
                 events(.machineDone(machine, "removed"))
             } catch {
                 events(.machineFailed(machine, "cannot be removed: \(error)"))

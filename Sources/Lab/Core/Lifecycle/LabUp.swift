@@ -58,6 +58,7 @@ public struct LabUp: Sendable {
         }
         let present = try await lab.fleet.machines()
         try checkOwnership(present, owned: Set(before?.machines ?? []))
+        _ = try present.known(among: lab.topology.machines.map(\.name))
         try checkOrchestrator(present, before)
         try checkRequests(present, before)
         if let changes = try await MachineChanges(lab).description() {
@@ -218,8 +219,7 @@ public struct LabUp: Sendable {
             let isRevived = try await lab.fleet.reviveFolders(of: machine.name)
             lab.events(.machineDone(wanted.name, isRevived ? "is running, and has its shared folders again" : "is running"))
         }
-        for machine in present where machine.state == nil && missing.contains(where: { $0.name == machine.name }) {
-            // The store has an entry, but the virtual machine is gone.
+        for machine in present where machine.presence == .absent && missing.contains(where: { $0.name == machine.name }) {
             try await lab.fleet.remove(machine.name)
         }
         let (fleet, events, topology) = (lab.fleet, lab.events, lab.topology)

@@ -66,7 +66,7 @@ public struct FanOut: Sendable {
         let lines = Mutex<[Processes.OutputStream: LineSplitter]>([:])
         let line = line
         do {
-            let result = try await fleet.run(command, on: machine, input: nil, timeout: timeout) { stream, data in
+            let status = try await fleet.stream(command, on: machine, timeout: timeout) { stream, data in
                 // The lock keeps the lines of a machine in order.
                 lines.withLock {
                     $0[stream, default: LineSplitter()].append(ByteBuffer(bytes: data))
@@ -78,7 +78,7 @@ public struct FanOut: Sendable {
                     if let last = $0[stream]?.remainder() { line(machine, stream, Self.text(last)) }
                 }
             }
-            return result.status
+            return status
         } catch {
             if !(error is CancellationError) { line(machine, .standardError, "\(error)") }
             return 255

@@ -125,13 +125,15 @@ public struct LabRun: Sendable {
             let exercises = lab.topology.steps.filter {
                 $0.exercise?.checks.isEmpty == false && !SolutionVariant.all(of: $0, machines: machines).isEmpty
             }
-            guard exercises.flatMap(\.names).contains(where: pattern.matches) else {
+            guard try exercises.flatMap(\.names).contains(where: pattern.matches) else {
                 throw LabError(
                     "--variants would try nothing in lab \"\(lab.name)\". Its exercises with variants and a check: "
                         + (exercises.isEmpty ? "none" : exercises.map(\.name).joined(separator: ", ")))
             }
         }
-        guard let only = options.runner.only, !lab.topology.steps.flatMap(\.names).contains(where: only.matches) else { return }
+        guard let only = options.runner.only, try !lab.topology.steps.flatMap(\.names).contains(where: only.matches) else {
+            return
+        }
         throw LabError(
             "no step of lab \"\(lab.name)\" matches /\(only.text)/. Its steps: "
                 + lab.topology.steps.map(\.name).joined(separator: ", "))

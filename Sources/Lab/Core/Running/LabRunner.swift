@@ -63,6 +63,7 @@ public struct LabRunner: Sendable {
         var runner = StepRunner(lab: lab, session: try HostSession(of: lab, content: done?.session), deadline: deadline)
         let writer = topology.writes.map { LabWriter($0, runner: runner) }
         let writing = writer.map { writer in Task { await writer.run() } }
+        defer { writing?.cancel() }
         runner.writer = writer
         runner.isUninterrupted = true
         var report = RunReport(lab: topology.name, orchestrator: topology.orchestrator)
@@ -97,7 +98,7 @@ public struct LabRunner: Sendable {
                 skipReason = "the run timed out"
             } else if let skipReason {
                 result.verdict = .skipped(skipReason)
-            } else if !isSelected(step) {
+            } else if try !isSelected(step) {
                 result.verdict = .skipped("not selected")
             } else {
                 events(.stepStarted(number: number, of: steps.count, name: secrets.masking(step.name)))
@@ -121,8 +122,8 @@ public struct LabRunner: Sendable {
                     }
                     // The step may have created machines.
                     if createsMachines, case .run(_, on: .host) = step.action { try await PeerLogins(lab).update() }
-                } catch let error as StepError {
-                    result.verdict = .error(error.description)
+                } catch let error where !(error is CancellationError) && !Task.isCancelled {
+                    result.verdict = .error("\(error)")
                     result.duration = clock.now - began
                 } catch {
                     report.interrupted = true
@@ -161,14 +162,16 @@ public struct LabRunner: Sendable {
         return report
     }
 
-    private func isSelected(_ step: Step) -> Bool {
-        if let only = options.only { return step.names.contains(where: only.matches) }
+    private func isSelected(_ step: Step) throws -> Bool {
+        if let only = options.only { return try step.names.contains(where: only.matches) }
         // An exercise needs those before it, but a puzzle needs no other one.
         guard options.variants != nil, let puzzle = step.puzzle else { return true }
-        return lab.topology.steps.contains { $0.puzzle == puzzle && $0.exercise != nil && triesVariants(of: $0) }
+        return try lab.topology.steps.contains { try $0.puzzle == puzzle && $0.exercise != nil && triesVariants(of: $0) }
     }
 
-    private func triesVariants(of step: Step) -> Bool { step.names.contains { options.variants?.matches($0) == true } }
+    private func triesVariants(of step: Step) throws -> Bool {
+        try step.names.contains { try options.variants?.matches($0) == true }
+    }
 
     /// Runs a step, after the trials of its checks.
     ///
@@ -183,7 +186,7 @@ public struct LabRunner: Sendable {
             defer { (runner, values, misjudged) = (trials.start.runner, trials.start.values, trials.misjudged) }
             var flaw = try await trials.earlyTick()
             if flaw == nil, options.makesMistakes { try await trials.tryAlternatives() }
-            if flaw == nil, triesVariants(of: step) { try await trials.tryVariants() }
+            if flaw == nil, try triesVariants(of: step) { try await trials.tryVariants() }
             if flaw == nil, options.makesMistakes { flaw = try await trials.misjudgedMistake() }
             if let flaw {
                 return StepResult(

@@ -117,7 +117,9 @@ struct StepRunner: Sendable {
                 try await perform(step, progress, fill, &attempt)
             }
             if step.action.hasOutput, attempt.mismatches.isEmpty {
-                attempt.mismatches = try step.expect.mismatches(attempt.outcome, fill)
+                attempt.mismatches = try Pattern.limited(to: timeout(of: step)) {
+                    try step.expect.mismatches(attempt.outcome, fill)
+                }
             }
             if topology.isStrict, attempt.mismatches.isEmpty, attempt.outcome.statuses.contains(127),
                 !step.expect.expectsMissingProgram
@@ -136,7 +138,7 @@ struct StepRunner: Sendable {
                 attempt.mismatches = try await writer.mismatches(timeout: timeout(of: step))
             }
             guard attempt.mismatches.isEmpty else { return (attempt, [:]) }
-            let found = capture(step, fill, &attempt)
+            let found = try Pattern.limited(to: timeout(of: step)) { try capture(step, fill, &attempt) }
             return (attempt, found)
         } catch is CancellationError {
             throw CancellationError()
@@ -307,10 +309,10 @@ struct StepRunner: Sendable {
         return values
     }
 
-    private func capture(_ step: Step, _ fill: @escaping Fill, _ attempt: inout Attempt) -> [String: String] {
+    private func capture(_ step: Step, _ fill: @escaping Fill, _ attempt: inout Attempt) throws -> [String: String] {
         var values: [String: String] = [:]
         for capture in step.captures {
-            values[capture.variable] = capture.value(in: attempt.outcome, fill)
+            values[capture.variable] = try capture.value(in: attempt.outcome, fill)
             if values[capture.variable] == nil { attempt.mismatches.append(capture.mismatch) }
         }
         return values
@@ -320,7 +322,7 @@ struct StepRunner: Sendable {
 extension [FleetMachine] {
     /// - Throws: ``StepError`` if the machine does not exist or is not running.
     func running(_ name: String) throws -> FleetMachine {
-        guard let machine = first(where: { $0.name == name }) else {
+        guard let machine = try known(among: [name]).first else {
             throw StepError(description: "machine \"\(name)\" does not exist")
         }
         guard machine.state == .running else {

@@ -32,7 +32,14 @@ __lab_save() {
         done
         printf 'cd -- %q\n' "$PWD"
     ) 2>/dev/null
-    printf '%s\n' "$__lab_dump" >| "$__lab_state"
+    # On the host, the link leads to a file in memory. In a machine, the disk may be full: the former session stays then.
+    if [ -L "$__lab_state" ]; then
+        printf '%s\n' "$__lab_dump" >| "$__lab_state"
+    elif printf '%s\n' "$__lab_dump" >| "$__lab_state.$$"; then
+        command -p mv -f -- "$__lab_state.$$" "$__lab_state"
+    else
+        command -p rm -f -- "$__lab_state.$$"
+    fi
 }
 
 __lab_is_saved() { # NAME

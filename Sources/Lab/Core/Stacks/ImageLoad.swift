@@ -24,7 +24,7 @@ public struct ImageLoad: Sendable {
         let machines = try store.loadUp(lab).machines
         try PrivateImages(store: store.machines, owner: lab).grant(to: machines)
         let images = try await image.withArchive(events) { try await fleet.loadImages($0, for: lab) }
-        let running = try await fleet.machines().filter { $0.state == .running && machines.contains($0.name) }
+        let running = try await fleet.machines().known(among: machines).filter { $0.state == .running }
         for image in images {
             try await forEachConcurrently(running.map(\.name), limit: 8) { try await refresh(image, on: $0) }
             events(.note("Loaded \(image.name)"))

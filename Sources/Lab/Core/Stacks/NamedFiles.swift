@@ -60,7 +60,7 @@ public struct NamedFiles: Sendable {
     /// Returns scripts with the files that they name, relative to the current folder or to their own.
     public static func ofScripts(_ scripts: [URL]) -> [URL] {
         scripts.flatMap { script in
-            let text = (try? String(contentsOf: script, encoding: .utf8)) ?? ""
+            let text = Customization.script(at: script.path) ?? ""
             return [script] + [.currentDirectory(), script.deletingLastPathComponent()].flatMap { inCommand(text, folder: $0) }
         }
     }

@@ -49,8 +49,10 @@ public struct LabStore: Sendable {
         let encoder = JSONEncoder()
         encoder.dateEncodingStrategy = .iso8601
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        try encoder.encode(state).write(to: file(state.name), options: .atomic)
+        try reserve(state.name).write(encoder.encode(state), to: file(state.name))
     }
+
+    func reserve(_ name: String) -> SpaceReserve { SpaceReserve(file: folder.appending(path: ".\(name).reserve")) }
 
     /// - Throws: ``LabError`` if no lab with this name is up.
     @discardableResult
@@ -63,6 +65,7 @@ public struct LabStore: Sendable {
 
     /// Does nothing if the lab does not exist.
     public func remove(_ name: String) throws {
+        reserve(name).release()
         try PrivateImages(store: machines, owner: name).remove()
         try machines.removeUnusedPolicy(of: name)
         for file in [progressFile(name), pageFile(name), faultFile(name), file(name)]

@@ -1,24 +1,21 @@
 import Foundation
 import LabFile
 
-/// A temporary file without a directory entry, so that its content, which may be secret, disappears with this process. Child
-/// processes can open it by its path in `/proc`.
+// <sys/mman.h> declares these only for _GNU_SOURCE. See memfd_create(2).
+@_silgen_name("memfd_create")
+private func createMemoryFile(_ name: UnsafePointer<CChar>, _ flags: UInt32) -> Int32
+private let closeOnExec: UInt32 = 1
+
+/// A file in memory. Its content, which may be secret, disappears with this process, and needs no space on a disk. Child processes
+/// can open it by its path in `/proc`.
 final class AnonymousFile: Sendable {
     private let descriptor: Int32
 
-    /// - Throws: ``LabError`` if the temporary folder is not writable.
+    /// - Throws: ``LabError`` if this process has too many open files.
     init(content: String = "") throws {
-        let folder = FileManager.default.temporaryDirectory
-        let name = folder.appending(path: "lab-\(UUID().uuidString)").path
-        descriptor = open(name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else {
-            throw LabError(
-                "cannot write to \(folder.path): \(String(cString: strerror(errno))); set TMPDIR to a writable folder")
-        }
-        unlink(name)
-        guard content.isEmpty || (try? Data(content.utf8).write(to: URL(filePath: path))) != nil else {
-            throw LabError("cannot write to \(folder.path); see df \(folder.path)")
-        }
+        descriptor = createMemoryFile("lab", closeOnExec)
+        guard descriptor >= 0 else { throw LabError("cannot create a file in memory: \(String(cString: strerror(errno)))") }
+        try FileHandle(fileDescriptor: descriptor).write(contentsOf: Data(content.utf8))
     }
 
     deinit { close(descriptor) }

@@ -144,10 +144,12 @@ public struct Workspace: Sendable {
     }
 
     /// The existing machines of the lab, in file order.
+    ///
+    /// - Throws: ``LabError`` if the state of one is unknown.
     public func machines() async throws -> [FleetMachine] {
         let owned = Set(try store.load(name)?.machines ?? [])
         let order = topology.machines.map(\.name)
-        return try await fleet.machines().filter { owned.contains($0.name) }.sorted {
+        return try await fleet.machines().known(among: owned).sorted {
             (order.firstIndex(of: $0.name) ?? .max, $0.name) < (order.firstIndex(of: $1.name) ?? .max, $1.name)
         }
     }

@@ -20,15 +20,15 @@ public struct Capture: Sendable, Equatable {
     }
 
     /// Returns nil if the output has no value, or an empty one.
-    package func value(in outcome: Outcome, _ fill: Fill) -> String? {
+    package func value(in outcome: Outcome, _ fill: Fill) throws -> String? {
         let text = outcome.text(from)
         let value: String? =
             switch source {
             case .whole: text.trimmed
-            case .pattern(let pattern): pattern.firstValue(in: text)
+            case .pattern(let pattern): try pattern.firstValue(in: text)
             case .cell(let conditions, let column):
-                DockerTable(text, needed: conditions.map(\.column) + [column]).flatMap { table in
-                    table.rows.first { row in conditions.allSatisfy { (try? $0.holds(in: row, of: table, fill)) ?? false } }
+                try DockerTable(text, needed: conditions.map(\.column) + [column]).flatMap { table in
+                    try table.rows.first { row in try conditions.allSatisfy { try $0.holds(in: row, of: table, fill) } }
                         .flatMap { table.cell($0, column) }
                 }
             }

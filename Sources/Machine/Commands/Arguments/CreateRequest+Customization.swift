@@ -49,10 +49,11 @@ extension CreateRequest {
     }
 
     private static func script(at path: String) throws -> String {
-        guard let text = try? String(contentsOfFile: path, encoding: .utf8) else {
-            throw MachineError.failed("--provision-script needs the path of a text file in UTF-8, and \(goQuote(path)) is none")
+        guard let text = Customization.script(at: path) else {
+            throw MachineError.failed(
+                "--provision-script needs the path of a \(Customization.scriptRule), and \(goQuote(path)) is none")
         }
-        return String(text.trimmingPrefix("\u{feff}"))
+        return text
     }
 
     private static func diskSize(_ text: String) throws -> Int {

@@ -160,6 +160,7 @@ extension LibvirtDriver {
         func withNewLayers(_ xml: String) -> String {
             layers.reduce(xml) { DomainXML.replacingDisk(in: $0, target: $1.target, with: $1.path) }
         }
+        func resumed() throws -> String { DomainXML.continuingConsole(withNewLayers(try saved.xml(connection))) }
         if let domain = try domain(connection) {
             if try domain.isActive { try domain.destroy() }
             if try domain.hasManagedSave { try domain.removeManagedSave() }
@@ -169,11 +170,11 @@ extension LibvirtDriver {
         switch saved.kind {
         case .off: break
         case .whole:
-            let definition = DomainXML.withoutMemoryFile(withNewLayers(try saved.xml(connection)))
+            let definition = DomainXML.withoutMemoryFile(try resumed())
             try connection.restoreDomainPaused(from: saved.volume.path, xml: definition)
         case .changes:
             let memory = try FileHandle(forReadingFrom: memoryFile(of: checkpoint))
-            let domain = try connection.createDomain(xml: withNewLayers(try saved.xml(connection)), paused: true)
+            let domain = try connection.createDomain(xml: try resumed(), paused: true)
             do { try MigrationStream(domain: domain, leavesOutSharedMemory: false).load(from: memory) } catch {
                 try? domain.destroy()
                 throw error

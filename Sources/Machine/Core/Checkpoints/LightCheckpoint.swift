@@ -24,8 +24,12 @@ struct LightCheckpoint: Sendable {
         let folders = try await folders()
         // The machines keep their files until the copies are complete.
         let states = try await run("prepare", folders, doing: "reading checkpoint \"\(name)\"").split(separator: "\n")
-        try await mapConcurrently(machines) { if try await $0.state() != .stopped { try await $0.kill { _ in } } }
-        try await run("restore", folders, doing: "restoring checkpoint \"\(name)\"")
+        // A task of its own, which cancellation does not reach: all machines get their files back, or none.
+        try await Task {
+            try await mapConcurrently(machines) { if try await $0.stateIfPresent() != .stopped { try await $0.kill { _ in } } }
+            try await run("restore", folders, doing: "restoring checkpoint \"\(name)\"")
+        }.value
+        try Task.checkCancellation()
         try await mapConcurrently(zip(machines, states).filter { $0.1 == "on" }.map(\.0)) { machine in
             log("Rewinding \"\(machine.name)\"...")
             if unresponsive.contains(machine.name) {
@@ -45,7 +49,7 @@ struct LightCheckpoint: Sendable {
 
     @discardableResult
     private func run(_ verb: String, _ arguments: [String], doing what: String) async throws -> String {
-        let script = ShellScript(PackageResources.light_checkpoint_sh).text
+        let script = ShellScript(PackageResources.finish_rewind_sh, PackageResources.light_checkpoint_sh).text
         return try await HostShell(host: host).run(
             #"exec unshare --mount sh -c "$@""#, [script, "sh", verb, name] + arguments, doing: what)
     }

@@ -245,6 +245,8 @@ struct DiskPool: Sendable {
     static let notAFolder = MachineError.failed("the storage pool \"\(name)\" is not a folder")
 
     func checkRoom(_ bytes: UInt64) throws {
+        // libvirt knows the free space as of its last refresh.
+        if try pool.info.available <= bytes { try Self.refresh(pool) }
         let available = try pool.info.available
         guard available > bytes else {
             throw MachineError.failed(

@@ -90,7 +90,7 @@ extension ImageCache {
         do {
             folder = try await host.perform { connection in
                 let user = try connection.domains().first { domain in
-                    (try? domain.xml()).flatMap(XMLReader.init)?.text(at: root)?.contains(digest) == true
+                    try domain.xmlIfPresent().flatMap(XMLReader.init)?.text(at: root)?.contains(digest) == true
                 }
                 if let user { throw MachineError.failed("image \(digest) is in use by \(user.name)") }
                 return try DiskPool.find(connection)?.pool.volume(named: Self.unpackedName(digest))?.path

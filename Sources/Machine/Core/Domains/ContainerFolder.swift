@@ -13,6 +13,7 @@ import Processes
 ///     swarmd.own/  .work/   changes to the program that the machine shares with others (``SharedSwarmd``)
 ///     layer/                a copy of the machine's ``CustomLayer``, until its first start
 ///     checkpoints/  next/   copies of root, docker and containerd (``LightCheckpoint``)
+///     rewound/              the copy that a rewind is putting in place
 ///     group                 the control group that freezes the machine
 ///     log                   errors of the last start
 ///
@@ -89,5 +90,5 @@ struct ContainerFolder: Sendable {
     }
 
     /// The first program of a container, for `sh`.
-    static let initialization = ShellScript(PackageResources.start_container_sh).text
+    static let initialization = ShellScript(PackageResources.finish_rewind_sh, PackageResources.start_container_sh).text
 }

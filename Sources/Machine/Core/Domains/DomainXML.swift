@@ -305,6 +305,11 @@ extension DomainXML {
         return xml.replacingCharacters(in: end, with: element + "</domain>")
     }
 
+    /// Returns the XML of a domain that continues its console's log. Otherwise each start of QEMU empties it.
+    static func continuingConsole(_ xml: String) -> String {
+        xml.replacing(#/(<log file='[^']*' append=)'off'/#) { "\($0.1)'on'" }
+    }
+
     /// Returns the XML of a fork with anonymous memory instead of its template's file.
     ///
     /// A restore overwrites all pages. With the file, the kernel would first copy each of them, and could not use huge pages.

@@ -42,7 +42,7 @@ struct ContainerDriver: DomainDriver {
     /// reports it as running until it is destroyed.
     func hasShutDown(_ domain: Domain) throws -> Bool {
         // The ID of a container is that of its supervisor, which a client in another PID namespace does not see either.
-        if let supervisor = try domain.id.flatMap(pid_t.init(exactly:)), getpgid(supervisor) < 0, !domain.hasInit {
+        if let supervisor = try domain.id.flatMap(pid_t.init(exactly:)), getpgid(supervisor) < 0, try !domain.hasInit {
             // Fails if libvirt has noticed the end meanwhile.
             try? domain.destroy()
         }
@@ -73,6 +73,13 @@ struct ContainerDriver: DomainDriver {
             usleep(20_000)
         }
         return false
+    }
+
+    func hasFiles() async throws -> Bool {
+        try await host.perform { [self] connection in
+            let name = URL(filePath: try folder(connection).path).lastPathComponent
+            return try DiskPool.ensure(connection, refreshed: true).pool.volume(named: name) != nil
+        }
     }
 
     func removeFiles() async throws {

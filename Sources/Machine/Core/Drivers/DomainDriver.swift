@@ -17,6 +17,9 @@ protocol DomainDriver: Driver {
     /// Returns true when a shutdown is complete. Blocks.
     func hasShutDown(_ domain: Domain) throws -> Bool
 
+    /// Returns true if the machine has the disk or folder from which ``Driver/start(log:)`` recreates a missing domain.
+    func hasFiles() async throws -> Bool
+
     /// Removes the machine's files. Missing ones are ignored.
     func removeFiles() async throws
 
@@ -38,11 +41,7 @@ extension DomainDriver {
 
     func state() async throws -> MachineState {
         try await host.perform { [self] connection in
-            guard let domain = try domain(connection) else {
-                throw MachineError.failed(
-                    "the libvirt domain \"\(domainName)\" is missing: \"\(Program.name) start \(name)\" recreates it from its disk, "
-                        + "\"\(Program.name) rm \(name)\" removes the machine")
-            }
+            let domain = try requireDomain(connection)
             return MachineState(try domain.state().state, isSaved: try domain.hasManagedSave)
         }
     }
@@ -119,8 +118,7 @@ extension DomainDriver {
     /// The machine's domain. Blocks.
     func requireDomain(_ connection: Connection) throws -> Domain {
         if let domain = try domain(connection) { return domain }
-        throw MachineError.failed(
-            "the libvirt domain \"\(domainName)\" is missing: \"\(Program.name) rm \(name)\" removes the machine")
+        throw MachineError.domainMissing(machine: name, domain: domainName)
     }
 
     /// Waits until the domain is off after a shutdown has begun.

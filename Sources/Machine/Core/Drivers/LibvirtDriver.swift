@@ -44,6 +44,10 @@ struct LibvirtDriver: DomainDriver {
         try await waitUntilOff(domain)
     }
 
+    func hasFiles() async throws -> Bool {
+        try await host.perform { [self] in try !DiskPool.ensure($0, refreshed: true).layers(of: domainName).isEmpty }
+    }
+
     func removeFiles() async throws { try await host.perform { [self] in try DiskPool.find($0)?.removeDisk(of: domainName) } }
 
     func saveChanges(as layer: CustomLayer, work: URL) async throws -> UInt64 {

@@ -14,6 +14,8 @@ public struct SSHClient: Sendable {
     public var knownHosts: URL
     /// True if commands share one connection. A login takes an emulated processor half a second.
     public var sharesConnection = false
+    /// If false, results have no output, which only the handler of a command receives.
+    public var keepsOutput = true
     /// True for a machine of libvirt. Its logins prefer X25519, because the default key exchange of OpenSSH 9 takes up to 0.3 s.
     private let isLocal: Bool
     var program = "ssh"
@@ -114,6 +116,7 @@ public struct SSHClient: Sendable {
         // ssh uses the first value of a setting. This log level records the login. Attempts are repeated here.
         command.arguments =
             ["-E", log.path, "-o", "LogLevel=VERBOSE", "-o", "ConnectionAttempts=1"] + sharingOptions + command.arguments
+        command.keepsOutput = keepsOutput
         command.input = isLong ? Data(remote.utf8) + (input ?? Data()) : input
         let deadline = timeout.map { SuspendingClock.now + $0 }
         // If the shared connection is broken, ssh logs in by itself.

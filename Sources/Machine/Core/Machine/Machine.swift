@@ -1,5 +1,6 @@
 import DockerAPIClient
 import Foundation
+import Libvirt
 import MachineHost
 import MachineModel
 import Processes
@@ -199,6 +200,20 @@ extension Machine {
         try await driver.remove(log: log)
         await SharedFolders(self).stopServer()
         try store.removeFolder(of: name)
+    }
+
+    /// Returns the state, or nil if nothing is left that could start. A machine that has only lost its domain counts as stopped.
+    ///
+    /// - Throws: an error if the answer is unknown.
+    public func stateIfPresent() async throws -> MachineState? {
+        do { return try await state() } catch MachineError.domainMissing {
+            // An interrupted removal leaves only a part of the files.
+            guard exists, !FileManager.default.fileExists(atPath: removalLock.path) else { return nil }
+            return try await (driver as? any DomainDriver)?.hasFiles() == true ? .stopped : nil
+        } catch let error as LibvirtError where error.code == .noDomain {
+            // The domain has gone between two calls.
+            return try await stateIfPresent()
+        }
     }
 
     /// Held while the machine is being removed.

@@ -137,7 +137,11 @@ public struct SharedFolders: Sendable {
         // A machine that reboots is off for a moment.
         var checksWhileOff = 0
         while FileManager.default.fileExists(atPath: machine.folder.path), checksWhileOff < 5 {
-            let isOn = [.running, .paused].contains(try? await machine.state())
+            let isOn: Bool
+            do { isOn = [.running, .paused].contains(try await machine.stateIfPresent()) } catch {
+                // The machine runs on without libvirt.
+                isOn = true
+            }
             checksWhileOff = isOn ? 0 : checksWhileOff + 1
             if isOn { try await converse(with: command, about: folder) }
             try await Task.sleep(for: .seconds(1))

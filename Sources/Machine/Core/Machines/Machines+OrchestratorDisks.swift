@@ -16,7 +16,7 @@ public struct OrchestratorDisk: Sendable, Equatable {
 extension Machines {
     /// All versions of swarmd in the storage pool, newest first.
     public func orchestratorDisks() async throws -> [OrchestratorDisk] {
-        let containers = await containerDocuments()
+        let containers = try await containerDocuments()
         return try await host.perform { try Self.orchestratorDisks($0, containers) }
     }
 
@@ -27,7 +27,7 @@ extension Machines {
     public func removeOrchestratorDisk(_ digest: String) async throws {
         let lock = try await FileLock.acquire(store.poolLock)
         defer { withExtendedLifetime(lock) {} }
-        let containers = await containerDocuments()
+        let containers = try await containerDocuments()
         let folder = try await host.perform { connection -> String? in
             let users = try Self.orchestratorDisks(connection, containers).first { $0.digest == digest }?.users ?? []
             guard users.isEmpty else {
@@ -47,12 +47,12 @@ extension Machines {
     private typealias Document = (user: String, xml: String)
 
     /// The definitions of all light machines; none if libvirt has no driver for them.
-    private func containerDocuments() async -> [Document] {
-        let documents = try? await containerHost.perform { connection in
-            // The domain may be removed in the meantime.
-            try connection.domains().compactMap { domain in (try? domain.xml()).map { (domain.name, $0) } }
-        }
-        return documents ?? []
+    private func containerDocuments() async throws -> [Document] {
+        do {
+            return try await containerHost.perform { connection in
+                try connection.domains().compactMap { domain in try domain.xmlIfPresent().map { (domain.name, $0) } }
+            }
+        } catch MachineError.libvirtUnavailable where !store.hasLightMachines { return [] }
     }
 
     private static func orchestratorDisks(_ connection: Connection, _ containers: [Document]) throws -> [OrchestratorDisk] {
@@ -63,12 +63,11 @@ extension Machines {
         for domain in try connection.domains() {
             // The running domain, and its definition for the next start.
             for inactive in [false, true] {
-                // The domain may end in the meantime.
-                if let xml = try? domain.xml(inactive: inactive) { documents.append((domain.name, xml)) }
+                if let xml = try domain.xmlIfPresent(inactive: inactive) { documents.append((domain.name, xml)) }
             }
         }
         for checkpoint in try pool.runningCheckpoints() {
-            guard let xml = try? checkpoint.xml(connection) else { continue }
+            let xml = try checkpoint.xml(connection)
             documents.append((String(checkpoint.volume.name.dropLast(checkpoint.kind.rawValue.count)), xml))
         }
         return try digests.map { digest in
@@ -81,4 +80,8 @@ extension Machines {
             return OrchestratorDisk(digest: digest, size: size, created: created, users: Set(users).sorted())
         }.sorted { ($0.created ?? .distantPast, $0.digest) > ($1.created ?? .distantPast, $1.digest) }
     }
+}
+
+extension MachineStore {
+    fileprivate var hasLightMachines: Bool { names().contains { (try? load($0))?.driver.isContainer == true } }
 }

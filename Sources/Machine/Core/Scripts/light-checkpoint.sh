@@ -5,6 +5,8 @@
 #   prepare NAME FOLDER...          copies each checkpoint to `next`, and prints on or off
 #   restore NAME FOLDER...          puts these copies in place, for machines that are off
 #   remove NAME FOLDER...
+#
+# bash ignores `set -e` in everything that a condition or the left side of `||` calls, so traps do the cleaning up.
 set -eu
 verb=$1 checkpoint=checkpoints/$2
 saved=$checkpoint/files
@@ -64,17 +66,20 @@ wait_until_frozen() {
     done
 }
 
-save() { copy "$1" "$1/$saved.part"; }
+save() {
+    finish_rewind "$1"
+    copy "$1" "$1/$saved.part"
+}
 prepare() { copy "$1/$saved" "$1/next"; }
-remove() { rm -rf "$1/${checkpoint:?}"; }
+discard() { rm -rf "$1/next"; }
+remove() { rm -rf "$1/${checkpoint:?}" "$1/next"; }
 restore() {
-    cd "$1"
-    rm -rf root work docker containerd
-    mkdir work
-    mv next/root next/docker next/containerd .
-    rm -r next
+    finish_rewind "$1"
+    mv "$1/next" "$1/rewound"
+    finish_rewind "$1"
 }
 
+trap 'exit 1' HUP INT TERM PIPE
 IFS='
 '
 folders=$*
@@ -93,18 +98,23 @@ save)
         folders=$folders$IFS$2
         shift 2
     done
-    trap 'set_frozen 0' EXIT
-    trap 'exit 1' HUP INT TERM PIPE
+    trap 'set_frozen 0; each remove' EXIT
     set_frozen 1
     wait_until_frozen
-    each save || { set_frozen 0; each remove; exit 1; }
+    each save
     set_frozen 0
-    for folder in $folders; do sync -f "$folder"; mv "$folder/$saved.part" "$folder/$saved"; done
+    for folder in $folders; do
+        sync -f "$folder"
+        mv "$folder/$saved.part" "$folder/$saved"
+    done
+    trap - EXIT
     ;;
 prepare)
     for folder; do [ -d "$folder/$saved" ] || fail "${folder##*/} has no such checkpoint"; done
+    trap 'each discard' EXIT
     each prepare
     for folder; do cat "$folder/$checkpoint/state"; done
+    trap - EXIT
     ;;
 restore) each restore ;;
 remove) each remove ;;

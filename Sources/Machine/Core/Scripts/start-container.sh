@@ -13,6 +13,7 @@ cd /mnt
 exec 2>log
 # See enter-profile.sh.
 { echo changeprofile libvirt-swarmlab >/proc/self/attr/apparmor/current; } 2>/dev/null || :
+finish_rewind .
 [ ! -e identity ] || rm -rf root work docker containerd swarmd swarmd.own swarmd.work
 if [ -d shared ]; then
     mkdir -p swarmd swarmd.own swarmd.work

@@ -2,6 +2,7 @@ import Foundation
 import Libvirt
 import MachineHost
 import MachineModel
+import Processes
 import Synchronization
 
 /// A connection to libvirt, opened on first use and shared.
@@ -26,7 +27,9 @@ final class LibvirtHost: Sendable {
         try opened.withLock { opened in
             do throws(LibvirtError) {
                 if let opened { return opened }
-                let connection = try Connection(uri: uri)
+                let connection = try Connection(uri: uri) { [uri] in
+                    StandardStream.errors.write("Waiting for libvirt at \(uri)...\n")
+                }
                 opened = connection
                 Self.keepAwake(connection)
                 return connection
@@ -40,15 +43,18 @@ final class LibvirtHost: Sendable {
     /// before it waits (`virNetClientIOEventLoop`). That call then stays in the queue until the next one.
     private static func keepAwake(_ connection: Connection) {
         Thread.detachNewThread { [weak connection] in
-            repeat {
+            while connection != nil {
                 Thread.sleep(forTimeInterval: 10)
-            } while (try? connection?.libvirtVersion) != nil
+                _ = try? connection?.libvirtVersion
+            }
         }
     }
 
     /// Runs blocking libvirt calls outside Swift's thread pool.
     func perform<Result: Sendable>(_ body: @escaping @Sendable (Connection) throws -> Result) async throws -> Result {
-        try await blocking { [self] in try body(connection()) }
+        do {
+            return try await blocking { [self] in try body(connection()) }
+        } catch let error as LibvirtError where error.isDaemonAway { throw Self.explain(error, uri: uri) }
     }
 
     private static func explain(_ error: LibvirtError, uri: String) -> MachineError {
@@ -61,12 +67,14 @@ final class LibvirtHost: Sendable {
                     + "  # or let another computer run your labs: lab host add USER@NAME"
             } else if error.isPermissionDenied {
                 "sudo usermod --append --groups libvirt $USER  # then log in again"
-            } else if uri == Self.containerURI {
+            } else if uri == Self.containerURI, !FileManager.default.fileExists(atPath: "/run/libvirt/lxc") {
                 // Debian and Fedora install this driver only on request.
                 "\((PackageManager.current ?? .apt).installation(of: "libvirt-daemon-driver-lxc")) && "
                     + LibvirtDaemons.current.restart("virtlxcd")
             } else {
-                LibvirtDaemons.current.start(["virtqemud", "virtnetworkd", "virtstoraged"])
+                LibvirtDaemons.current.start([
+                    uri == Self.containerURI ? "virtlxcd" : "virtqemud", "virtnetworkd", "virtstoraged",
+                ])
             }
         return .libvirtUnavailable("cannot connect to libvirt at \(uri): \(error.message)", remedy: remedy)
     }

@@ -180,7 +180,7 @@ extension Data {
             try handle.close()
         } catch {
             try? FileManager.default.removeItem(at: temporary)
-            throw MachineError.failed("cannot write \(url.path): \(error.localizedDescription)")
+            throw MachineError.failed("cannot write \(url.path): \(error)")
         }
         guard rename(temporary.path, url.path) == 0 else {
             let reason = String(cString: strerror(errno))

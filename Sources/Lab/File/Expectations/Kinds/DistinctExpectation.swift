@@ -23,10 +23,10 @@ extension DistinctExpectation: Condition {
 
     var texts: [String] { [] }
 
-    func mismatches(_ outcome: Outcome, _ fill: Fill) -> [Mismatch] {
-        let values = pattern.values(in: outcome.stdout)
-        var seen: [String] = []
-        for value in values where !seen.contains(value) { seen.append(value) }
+    func mismatches(_ outcome: Outcome, _ fill: Fill) throws -> [Mismatch] {
+        let values = try pattern.values(in: outcome.stdout)
+        var known = Set<String>()
+        let seen = values.filter { known.insert($0).inserted }
         guard count.holds(for: seen.count) else {
             let actual = "there are \(seen.count) in \(values.count) matches: \(seen.prefix(12).joined(separator: ", "))"
             return [Mismatch(expected: "\(count.description) different values of /\(pattern.text)/", actual: actual)]

@@ -102,7 +102,7 @@ public struct CellCondition: Sendable, Equatable {
         guard let cell = table.cell(row, column) else { return false }
         switch value {
         case .text(let text): return try fill(text) == cell
-        case .pattern(let pattern): return pattern.matches(cell)
+        case .pattern(let pattern): return try pattern.matches(cell)
         }
     }
 }

@@ -59,9 +59,9 @@ extension TextExpectation: Condition {
             // The values of variables match literally.
             let pattern = try Pattern(
                 VariableText(source).filled { try NSRegularExpression.escapedPattern(for: fill("${\($0)}")) })
-            if !pattern.matches(actual) { add("\(subject) to match /\(pattern.text)/") }
+            if try !pattern.matches(actual) { add("\(subject) to match /\(pattern.text)/") }
         }
-        return found + (lines?.mismatches(actual.nonEmptyLines, subject) ?? [])
+        return try found + (lines?.mismatches(actual.nonEmptyLines, subject) ?? [])
     }
 }
 
@@ -86,8 +86,8 @@ extension LinesExpectation {
         self.init(count: reader.bounds(lines), matching: lines.pattern("matching"), each: lines.pattern("each"))
     }
 
-    fileprivate func mismatches(_ all: [String], _ subject: String) -> [Mismatch] {
-        let lines = all.filter { matching?.matches($0) ?? true }
+    fileprivate func mismatches(_ all: [String], _ subject: String) throws -> [Mismatch] {
+        let lines = try all.filter { try matching?.matches($0) ?? true }
         var found: [Mismatch] = []
         if !count.holds(for: lines.count) {
             let words = "\(count.description) lines in \(subject)" + (matching.map { " that match /\($0.text)/" } ?? "")
@@ -97,7 +97,7 @@ extension LinesExpectation {
         if let each, lines.isEmpty, found.isEmpty, !count.namesZero {
             found.append(Mismatch(expected: "lines in \(subject) that match /\(each.text)/", actual: "there are none"))
         }
-        if let each, let odd = lines.first(where: { !each.matches($0) }) {
+        if let each, let odd = try lines.first(where: { try !each.matches($0) }) {
             found.append(Mismatch(expected: "every line in \(subject) to match /\(each.text)/", actual: "one is \(odd.quoted())"))
         }
         return found

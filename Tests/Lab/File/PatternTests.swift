@@ -1,0 +1,38 @@
+import Testing
+
+@testable import LabFile
+
+struct PatternTests {
+    @Test func `a repeated group matches a long text`() throws {
+        let text = "start\n" + String(repeating: "a line of a log\n", count: 60_000) + "done"
+        #expect(try Pattern(#"start(.|\n)*done"#).matches(text))
+        #expect(try Pattern(#"^(\w| )*ERROR"#).matches(String(repeating: "x", count: 1_000_000) + " ERROR"))
+    }
+
+    @Test func `a search that does not end is an error`() throws {
+        let pattern = try Pattern(#"(\w+ ?)+ready"#)
+        let error = #expect(throws: UndecidedPattern.self) {
+            try Pattern.limited(to: .milliseconds(50)) {
+                try pattern.matches("the service web has converged on all three nodes of the swarm after a while!")
+            }
+        }
+        #expect(error?.description.contains("did not end in time") == true)
+    }
+
+    @Test func `cancellation ends a search`() async throws {
+        let pattern = try Pattern(#"(\w+ ?)+ready"#)
+        let search = Task {
+            try Pattern.limited(to: .seconds(3600)) {
+                try pattern.matches("the service web has converged on all three nodes of the swarm after a while!")
+            }
+        }
+        try await Task.sleep(for: .milliseconds(20))
+        search.cancel()
+        await #expect(throws: CancellationError.self) { try await search.value }
+    }
+
+    @Test func `values are the first group, or else the match`() throws {
+        #expect(try Pattern("ä(b)?|^$").values(in: "äb 😀ä") == ["b", "ä"])
+        #expect(try Pattern("^$").matches(""))
+    }
+}

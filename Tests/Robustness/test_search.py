@@ -1,0 +1,9 @@
+"""Fixed seeds of search.py."""
+
+import pytest
+from life import Life
+
+
+@pytest.mark.parametrize("seed", [1, 2, 4])
+def test_a_lab_loses_nothing_in_its_life(seed: int) -> None:
+    Life(seed).run()

@@ -98,10 +98,10 @@ def test_unused_copies_of_folders_leave_the_host(tmp_path: Path) -> None:
         (tmp_path / name).mkdir()
         (tmp_path / name / "lab.yaml").write_text(f"name: {name}\nmanagers: 1\n")
     lab("--host", "root@big1", "up", folder=tmp_path / "used")
-    lab("--host", "root@big1", "validate", folder=tmp_path / "unused")
+    lab("--host", "root@big1", "ls", "--send", "lab.yaml", folder=tmp_path / "unused")
     uploads = "cd $MACHINE_STORAGE_PATH/uploads"
     on_host("big1", f"{uploads} && touch -d '2 days ago' used-*.sum unused-*.sum")
-    lab("--host", "root@big1", "validate", folder=tmp_path / "new")
+    lab("--host", "root@big1", "ls", "--send", "lab.yaml", folder=tmp_path / "new")
     left = on_host("big1", f"{uploads} && ls -d *used-* new-*").split()
     assert sorted({name.split("-")[0] for name in left}) == ["new", "used"]
     assert len(left) == 4

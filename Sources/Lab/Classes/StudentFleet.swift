@@ -81,7 +81,7 @@ struct StudentFleet: Fleet {
     func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String? {
         try await fleet.prefetch(image, for: lab, order: order)
     }
-    func reviveFolders(of name: String) async throws -> Bool { try await fleet.reviveFolders(of: name) }
+    func revive(_ name: String) async throws -> Bool { try await fleet.revive(name) }
     var processor: String? { fleet.processor }
     func loadImages(_ archive: URL, for lab: String?) async throws -> [LoadedImage] {
         try await fleet.loadImages(archive, for: lab)

@@ -303,7 +303,7 @@ package final class FakeFleet: Fleet, Sendable {
 
     package func refusals(in network: String, since: Date) async throws -> Set<Refusal> { state.withLock { $0.refusals } }
 
-    package func reviveFolders(of name: String) async throws -> Bool { false }
+    package func revive(_ name: String) async throws -> Bool { false }
 
     package var processor: String? { state.withLock { $0.processor } }
 

@@ -31,6 +31,8 @@ struct ServeClass: AsyncParsableCommand {
     }
 
     func run() async throws {
+        // The class goes on if the disk of its log is full.
+        CommandContext.current.outliveOutput()
         Self.allowManyFiles()
         let (root, options) = (MachineStore(root: options.store.folder.deletingLastPathComponent()), options)
         let host = Classroom.Host(

@@ -54,8 +54,10 @@ public protocol Fleet: Sendable {
     /// Starts a stopped machine and returns when its engine responds.
     func start(_ name: String) async throws
 
-    /// Starts the server of a running machine's shared folders if it has ended, and returns true then.
-    func reviveFolders(of name: String) async throws -> Bool
+    /// Makes a running machine usable: finishes an interrupted start, and starts the server of its shared folders if that has ended.
+    ///
+    /// - Returns: true if it has its folders again.
+    func revive(_ name: String) async throws -> Bool
 
     /// Shuts a machine down gracefully.
     func stop(_ name: String) async throws

@@ -75,7 +75,11 @@ public struct LibvirtFleet: Fleet {
 
     public func start(_ name: String) async throws { try await machines.machine(name).start { _ in } }
 
-    public func reviveFolders(of name: String) async throws -> Bool { try await SharedFolders(machines.machine(name)).revive() }
+    public func revive(_ name: String) async throws -> Bool {
+        let machine = try machines.machine(name)
+        try await machine.finishStart { _ in }
+        return try await SharedFolders(machine).revive()
+    }
 
     public func stop(_ name: String) async throws {
         await machines.disconnect([name])

@@ -216,7 +216,7 @@ public struct LabUp: Sendable {
                 inactive.append(machine)
                 continue
             }
-            let isRevived = try await lab.fleet.reviveFolders(of: machine.name)
+            let isRevived = try await lab.fleet.revive(machine.name)
             lab.events(.machineDone(wanted.name, isRevived ? "is running, and has its shared folders again" : "is running"))
         }
         for machine in present where machine.presence == .absent && missing.contains(where: { $0.name == machine.name }) {

@@ -307,7 +307,7 @@ extension DomainXML {
 
     /// Returns the XML of a domain that continues its console's log. Otherwise each start of QEMU empties it.
     static func continuingConsole(_ xml: String) -> String {
-        xml.replacing(#/(<log file='[^']*' append=)'off'/#) { "\($0.1)'on'" }
+        xml.replacing(#/(<log [^>]*append=)["']off["']/#) { "\($0.1)'on'" }
     }
 
     /// Returns the XML of a fork with anonymous memory instead of its template's file.

@@ -66,6 +66,14 @@ struct ContainerDriver: DomainDriver {
         }
     }
 
+    /// Returns true if ``cutPower(of:)`` has taken the network card, and was interrupted then.
+    func isLosingPower() async throws -> Bool {
+        try await host.perform { [self] connection in
+            let card = "/domain/devices/interface/mac[@address='\(try requireMAC())']/@address"
+            return XMLReader(try requireDomain(connection).xml())?.text(at: card) == nil
+        }
+    }
+
     /// Waits up to two seconds for a container to end. Blocks.
     private func endsSoon(_ domain: Domain) throws -> Bool {
         for _ in 0..<100 {

@@ -167,6 +167,18 @@ extension Machine {
         try await waitUntilUsable(log: log)
     }
 
+    /// Finishes an interrupted start or power cut of a machine that counts as running, but cannot be reached.
+    public func finishStart(log: @escaping Log) async throws {
+        guard driver is any DomainDriver, await !TCPProbe.connects(host: ssh.host, port: ssh.port, timeout: .seconds(2)) else {
+            return
+        }
+        if let container = driver as? ContainerDriver, try await container.isLosingPower() {
+            try await kill(log: log)
+            return try await start(log: log)
+        }
+        try await waitUntilUsable(log: log)
+    }
+
     public func stop(log: @escaping Log) async throws {
         log("Stopping \"\(name)\"...")
         if try await [.stopped, .saved].contains(state()) { throw MachineError.alreadyStopped(name) }

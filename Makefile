@@ -217,7 +217,7 @@ differences-vm: test-build
 MINUTES = 40
 test-robustness: test-build
 	$(AS_ROOT) $(WITH_TESTED) PATH="$(abspath bin):$$PATH" PYTHONPATH=$(abspath Tests/Support) scripts/in-testbed \
-		$(abspath Tests/Robustness/search.py) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
+		$(abspath Tests/Robustness/find_losses.py) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
 
 # The optimized packages on emulated computers. COMPUTERS has names of files in Tests/Computers.
 test-host: sudo package

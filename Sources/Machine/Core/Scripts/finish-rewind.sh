@@ -2,7 +2,7 @@
 # Puts the files in `rewound` in the place of a light machine's own. Every step can be repeated, so the machine's next start finishes
 # what a crash has interrupted.
 finish_rewind() ( # FOLDER
-    cd "$1"
+    cd "$1" || exit
     [ -d rewound ] || exit 0
     exec 9<.
     flock 9

@@ -1,4 +1,4 @@
-"""Fixed seeds of search.py."""
+"""Fixed seeds of find_losses.py."""
 
 import pytest
 from life import Life

@@ -77,8 +77,9 @@ class Life:
             sh("lab up life")
 
     def write(self) -> None:
+        """The machines grow, so that a checkpoint needs more space than the one that it replaces."""
         self.written += 1
-        sh(f"lab exec life -- 'echo {self.written} >data; sync data .'")
+        sh(f"lab exec life -- 'head -c 2M /dev/urandom >>ballast; echo {self.written} >data; sync ballast data .'")
         self.data = {self.written}
 
     def check(self) -> None:

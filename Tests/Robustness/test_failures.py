@@ -165,3 +165,12 @@ def test_the_console_outlasts_a_rewind() -> None:
     eventually(lambda: b"before the rewind" in console.read_bytes(), 30)
     sh("lab rewind good")
     assert b"before the rewind" in console.read_bytes()
+
+
+def test_a_start_on_a_full_pool_names_the_cause() -> None:
+    bring_up("")
+    sh("machine kill m1")
+    with full(POOL, 1 << 14):
+        assert "is paused, because it cannot write to its disk" in sh("lab up", status=2)
+    sh("machine start m1")
+    assert on("m1", "cat data") == "precious"

@@ -35,6 +35,11 @@ public struct DomainStatus: Hashable, Sendable {
         state == .shutOff && reason == Int32(VIR_DOMAIN_SHUTOFF_SAVED.rawValue)
     }
 
+    /// True if QEMU has paused the domain because it cannot write to a disk.
+    public var hasDiskError: Bool {
+        state == .paused && reason == Int32(VIR_DOMAIN_PAUSED_IOERROR.rawValue)
+    }
+
     /// True if QEMU could not start or crashed.
     public var hasFailed: Bool {
         state == .crashed

@@ -162,9 +162,11 @@ extension Machine {
             guard try await SharedFolders(self).revive() else { throw MachineError.alreadyRunning(name) }
             return log("Machine \"\(name)\" is running, and has its shared folders again.")
         }
-        try await explainingBoot { try await driver.start(log: log) }
-        log("Machine \"\(name)\" was started.")
-        try await waitUntilUsable(log: log)
+        try await watchingDisk { [self] in
+            try await explainingBoot { try await driver.start(log: log) }
+            log("Machine \"\(name)\" was started.")
+            try await waitUntilUsable(log: log)
+        }
     }
 
     /// Finishes an interrupted start or power cut of a machine that counts as running, but cannot be reached.
@@ -176,7 +178,7 @@ extension Machine {
             try await kill(log: log)
             return try await start(log: log)
         }
-        try await waitUntilUsable(log: log)
+        try await watchingDisk { [self] in try await waitUntilUsable(log: log) }
     }
 
     public func stop(log: @escaping Log) async throws {

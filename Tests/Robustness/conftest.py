@@ -17,6 +17,8 @@ def disks() -> None:
 @pytest.fixture(autouse=True)
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     monkeypatch.chdir(tmp_path)
+    # Only --light chooses light machines.
+    monkeypatch.delenv("MACHINE_LIGHT", raising=False)
     yield
     for lab in STORE.glob("labs/*.json"):
         sh(f"lab down {lab.stem}")

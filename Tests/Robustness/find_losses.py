@@ -14,6 +14,7 @@ parser.add_argument("--minutes", type=float, default=40, help="begin no further 
 parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="the first seed; every fourth one has a virtual machine")
 options = parser.parse_args()
 
+os.environ.pop("MACHINE_LIGHT", None)
 mount_disks()
 os.chdir(os.environ["SWARMLAB_BED_FILES"])
 seed, end = options.seed, time.monotonic() + options.minutes * 60

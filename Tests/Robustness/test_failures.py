@@ -1,8 +1,10 @@
 """Failures around a lab: libvirt, the output, the disk and signals."""
 
+import os
 import signal
 import subprocess
 import time
+from contextlib import suppress
 from pathlib import Path
 
 import failures
@@ -173,4 +175,20 @@ def test_a_start_on_a_full_pool_names_the_cause() -> None:
     with full(POOL, 1 << 14):
         assert "is paused, because it cannot write to its disk" in sh("lab up", status=2)
     sh("machine start m1")
+    assert on("m1", "cat data") == "precious"
+
+
+def test_machines_thaw_after_the_script_of_a_checkpoint_is_killed() -> None:
+    bring_up()
+    on("m1", "head -c 300000000 /dev/urandom >large")
+
+    def kill_script(process: "subprocess.Popen[str]") -> None:
+        copy = folder() / "checkpoints/new/files.part"
+        while not copy.exists() and process.poll() is None:
+            time.sleep(0.002)
+        for child in failures.descendants(process.pid):
+            with suppress(ProcessLookupError):
+                os.kill(child, signal.SIGKILL)
+
+    assert failures.run("lab checkpoint new", kill_script).status == 2
     assert on("m1", "cat data") == "precious"

@@ -33,7 +33,8 @@ struct HostShell: Sendable {
         }
         guard result.status != 0 else { return result.output }
         let output = result.output.trimmingCharacters(in: .whitespacesAndNewlines).suffix(2000)
-        throw MachineError.failed("\(what) failed: \(output.isEmpty ? "libvirt's container ended early" : output)")
+        let end = result.status.map { "its script has ended with status \($0)" } ?? "libvirt's container ended early"
+        throw MachineError.failed("\(what) failed: \(output.isEmpty ? end : String(output))")
     }
 
     /// Runs a script in a container that exists only meanwhile. A volume receives its output, then its exit status and ``end``.

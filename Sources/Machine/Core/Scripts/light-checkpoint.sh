@@ -44,8 +44,25 @@ each() { # FUNCTION
     return $status
 }
 
+mount_groups() {
+    if grep -q '^[1-9]' /proc/self/cgroup; then mount -t cgroup -o freezer cgroup /srv; else mount -t cgroup2 cgroup2 /srv; fi
+}
+
+# A save that was killed has left its machines frozen.
+thaw_after_save() {
+    groups=''
+    for folder in $folders; do
+        [ -d "$folder/$checkpoint" ] && [ ! -d "$folder/$saved" ] && [ -s "$folder/group" ] || continue
+        [ -n "$groups" ] || mount_groups
+        groups="$groups$IFS/srv$(cat "$folder/group")"
+    done
+    set_frozen 0
+}
+
 set_frozen() { # 1|0
     for group in $groups; do
+        # The machine may have stopped since.
+        [ "$1" = 1 ] || [ -d "$group" ] || continue
         if [ -e "$group/cgroup.freeze" ]; then
             echo "$1" >"$group/cgroup.freeze"
         elif [ "$1" = 1 ]; then
@@ -85,7 +102,7 @@ IFS='
 folders=$*
 case $verb in
 save)
-    if grep -q '^[1-9]' /proc/self/cgroup; then mount -t cgroup -o freezer cgroup /srv; else mount -t cgroup2 cgroup2 /srv; fi
+    mount_groups
     folders='' groups=''
     while [ $# -gt 0 ]; do
         [ ! -e "$2/$saved" ] || fail "${2##*/} already has it"
@@ -117,5 +134,8 @@ prepare)
     trap - EXIT
     ;;
 restore) each restore ;;
-remove) each remove ;;
+remove)
+    thaw_after_save
+    each remove
+    ;;
 esac

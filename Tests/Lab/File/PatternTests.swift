@@ -9,6 +9,14 @@ struct PatternTests {
         #expect(try Pattern(#"^(\w| )*ERROR"#).matches(String(repeating: "x", count: 1_000_000) + " ERROR"))
     }
 
+    @Test func `a search that needs too much memory is an error`() throws {
+        let text = "start" + String(repeating: "x", count: 31_000_000) + "done"
+        let error = #expect(throws: UndecidedPattern.self) {
+            try Pattern.limited(to: .seconds(600)) { try Pattern(#"start(.|\n)*done"#).matches(text) }
+        }
+        #expect(error?.description.contains("too much memory") == true)
+    }
+
     @Test func `a search that does not end is an error`() throws {
         let pattern = try Pattern(#"(\w+ ?)+ready"#)
         let error = #expect(throws: UndecidedPattern.self) {

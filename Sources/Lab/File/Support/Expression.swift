@@ -46,8 +46,8 @@ final class Expression: @unchecked Sendable {
         return values
     }
 
-    /// The highest limit that ICU accepts. It counts half of the bytes, and takes only what a search needs.
-    private static let stackBytes: Int32 = (1 << 30) - 1024
+    /// ICU counts half of the bytes, and takes only what a search needs. With twice this limit, it reports no match instead of an error.
+    private static let stackBytes: Int32 = 1 << 29
 }
 
 /// The deadline of one search, for ICU's callbacks.

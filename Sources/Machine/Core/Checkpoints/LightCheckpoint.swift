@@ -23,7 +23,12 @@ struct LightCheckpoint: Sendable {
     func rewind(unresponsive: [String], log: @escaping Log) async throws {
         let folders = try await folders()
         // The machines keep their files until the copies are complete.
-        let states = try await run("prepare", folders, doing: "reading checkpoint \"\(name)\"").split(separator: "\n")
+        let output = try await run("prepare", folders, doing: "reading checkpoint \"\(name)\"")
+        // The output may also have messages of the shell.
+        let states = output.split(separator: "\n").filter { $0 == "on" || $0 == "off" }
+        guard states.count == machines.count else {
+            throw MachineError.failed("checkpoint \"\(name)\" does not say which machines were on: rewind to another one")
+        }
         // A task of its own, which cancellation does not reach: all machines get their files back, or none.
         try await Task {
             try await mapConcurrently(machines) { if try await $0.stateIfPresent() != .stopped { try await $0.kill { _ in } } }

@@ -9,10 +9,30 @@ struct PatternTests {
         #expect(try Pattern(#"^(\w| )*ERROR"#).matches(String(repeating: "x", count: 1_000_000) + " ERROR"))
     }
 
+    @Test(arguments: [#"start(.|\n)*done"#, #"start(?:\w|[ ,]|\n)+?done"#])
+    func `a repeated choice of characters matches all that a step may print`(pattern: String) throws {
+        let text = "start" + String(repeating: "x", count: 32 << 20) + "done"
+        #expect(try Pattern.limited(to: .seconds(600)) { try Pattern(pattern).matches(text) })
+    }
+
+    @Test func `a group that becomes a set keeps its matches and values`() throws {
+        let groups = [#"(.|\n)"#, #"(?:a|b)"#, #"(\w|-| )"#, #"([^a]|&)"#, #"(a|)"#, #"(ab|c)"#, #"\(a|b\)"#, #"([a|b])"#, "[(a)*]"]
+        let texts = ["", "ab", "a-b c&", "b\r\nab\nb", "(a|b))b", "é\u{2028}b"]
+        for group in groups {
+            for rest in ["*", "+", "*?b", "+?b", "*b", "*+b", "+(b)"] {
+                let original = try #require(Expression(group + rest))
+                for text in texts {
+                    let expected = try original.values(in: text, limit: .max, until: .now + .seconds(600))
+                    #expect(try Pattern(group + rest).values(in: text) == expected, "\(group + rest) in \(text)")
+                }
+            }
+        }
+    }
+
     @Test func `a search that needs too much memory is an error`() throws {
         let text = "start" + String(repeating: "x", count: 31_000_000) + "done"
         let error = #expect(throws: UndecidedPattern.self) {
-            try Pattern.limited(to: .seconds(600)) { try Pattern(#"start(.|\n)*done"#).matches(text) }
+            try Pattern.limited(to: .seconds(600)) { try Pattern(#"start(.|\r\n)*done"#).matches(text) }
         }
         #expect(error?.description.contains("too much memory") == true)
     }

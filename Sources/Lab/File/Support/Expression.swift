@@ -1,4 +1,9 @@
-internal import _FoundationICU
+// The toolchain has this module for Foundation, and does not promise to keep it.
+#if canImport(_FoundationICU)
+    internal import _FoundationICU
+#else
+    #error("this toolchain lacks _FoundationICU: build with the compiler that .swift-version names")
+#endif
 
 /// A compiled expression of ICU. `NSRegularExpression` uses the same engine, but cannot raise its limit of 8 MB for backtracking.
 final class Expression: @unchecked Sendable {

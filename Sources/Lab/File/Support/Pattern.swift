@@ -12,7 +12,9 @@ public struct Pattern: Sendable, Equatable {
         self.text = text
         // ICU compiles recursively, so the length must be limited.
         guard text.utf16.count <= 2000 else { throw PatternError(reason: "it is longer than 2000 characters") }
-        guard let expression = Expression(text) else { throw PatternError(reason: Self.reason(of: text)) }
+        guard let expression = Expression(RepeatedGroups.asSets(in: text)) else {
+            throw PatternError(reason: Self.reason(of: text))
+        }
         self.expression = expression
     }
 
@@ -82,7 +84,7 @@ public struct UndecidedPattern: Error, CustomStringConvertible {
         case .time:
             "the search for /\(pattern)/ did not end in time: avoid a repetition within a repetition, such as (\\w+ ?)+"
         case .memory:
-            "the search for /\(pattern)/ needs too much memory: repeat a set instead of a group, such as [\\s\\S]* for (.|\\n)*"
+            "the search for /\(pattern)/ needs too much memory: repeat a set instead of a group, such as [\\s\\S]* for (.*\\n)*"
         }
     }
 }

@@ -160,7 +160,7 @@ let package = Package(
             name: "LabCore",
             dependencies: [
                 "LabCompose", "LabFile", "MachineCore", "MachineRegistry", "MachineHost", "MachineModel", "Libvirt", "DockerAPI",
-                "DockerAPIClient", "IPAddresses", "Processes",
+                "DockerAPIClient", "IPAddresses", "Processes", "CSystemCalls",
             ]
                 + crypto + yaml + nio,
             path: "Sources/Lab/Core", resources: scripts, swiftSettings: settings),
@@ -235,7 +235,6 @@ let package = Package(
             ] + nio + logging,
             path: "Sources/Swarmd/Agent", resources: scripts, swiftSettings: settings),
         .systemLibrary(name: "CMount", path: "Sources/Swarmd/CMount"),
-        .systemLibrary(name: "CSystemCalls", path: "Sources/Swarmd/CSystemCalls"),
         .target(
             name: "Netlink", dependencies: ["CNetlink", "SwarmModel", "IPAddresses"], path: "Sources/Swarmd/Network/Netlink",
             swiftSettings: settings),
@@ -309,6 +308,7 @@ let package = Package(
             ] + nio + tls,
             path: "Sources/Shared/DockerAPIClient", swiftSettings: settings),
         .target(name: "DockerAPI", path: "Sources/Shared/DockerAPI", swiftSettings: settings),
+        .systemLibrary(name: "CSystemCalls", path: "Sources/Shared/CSystemCalls"),
         .target(
             name: "Processes", dependencies: [.product(name: "Subprocess", package: "swift-subprocess")],
             path: "Sources/Shared/Processes", swiftSettings: settings),

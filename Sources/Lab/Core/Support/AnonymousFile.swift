@@ -1,10 +1,6 @@
+import CSystemCalls
 import Foundation
 import LabFile
-
-// <sys/mman.h> declares these only for _GNU_SOURCE. See memfd_create(2).
-@_silgen_name("memfd_create")
-private func createMemoryFile(_ name: UnsafePointer<CChar>, _ flags: UInt32) -> Int32
-private let closeOnExec: UInt32 = 1
 
 /// A file in memory. Its content, which may be secret, disappears with this process, and needs no space on a disk. Child processes
 /// can open it by its path in `/proc`.
@@ -13,7 +9,7 @@ final class AnonymousFile: Sendable {
 
     /// - Throws: ``LabError`` if this process has too many open files.
     init(content: String = "") throws {
-        descriptor = createMemoryFile("lab", closeOnExec)
+        descriptor = memfd_create("lab", MFD_CLOEXEC)
         guard descriptor >= 0 else { throw LabError("cannot create a file in memory: \(String(cString: strerror(errno)))") }
         try FileHandle(fileDescriptor: descriptor).write(contentsOf: Data(content.utf8))
     }

@@ -2,3 +2,6 @@
 #include <sys/fanotify.h>
 // Descriptors for processes, which the Glibc module leaves out.
 int pidfd_open(int process, unsigned int flags);
+// Files in memory, which <sys/mman.h> declares only for _GNU_SOURCE.
+#include <linux/memfd.h>
+int memfd_create(const char *name, unsigned int flags);

@@ -4,9 +4,7 @@ import Processes
 
 /// The `machine` program: parses the command line, runs the command and reports errors.
 public enum MachineProgram {
-    /// Runs one command line. Ctrl-C and SIGTERM cancel it, so that it can remove unfinished machines.
-    ///
-    /// - Returns: the exit status, as `run`.
+    /// Runs one command line, and ends the process. Ctrl-C and SIGTERM cancel the command, so that it can remove unfinished machines.
     public static func main(_ words: [String], environment: [String: String]) async -> Never {
         let work = Task { await run(words, environment: environment) }
         Interruption.install {

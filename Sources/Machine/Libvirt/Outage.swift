@@ -22,7 +22,7 @@ enum Outage {
         while true {
             do {
                 let handle = try connect()
-                starts.withLock { $0 = [:] }
+                starts.withLock { $0[host(of: uri)] = nil }
                 return handle
             } catch {
                 guard error.isDaemonAway, !error.isPermissionDenied else { throw error }
@@ -42,8 +42,11 @@ enum Outage {
         uri.hasSuffix(":///system") && FileManager.default.fileExists(atPath: "/run/libvirt/\(uri.prefix { $0 != ":" })")
     }
 
+    /// Returns the URI without its driver, because one daemon usually serves all drivers of a host.
+    private static func host(of uri: String) -> String { String(uri.drop { $0 != ":" }) }
+
     private static func start(of uri: String) -> SuspendingClock.Instant {
-        let host = String(uri.drop { $0 != ":" })
+        let host = host(of: uri)
         return starts.withLock { starts in
             if let start = starts[host] { return start }
             starts[host] = .now

@@ -1,5 +1,6 @@
 import Foundation
 import LabFile
+import MachineHost
 
 /// Creates, lists, removes and returns to checkpoints of a lab. The lab's state records every checkpoint before it is created
 /// and until it is removed, so that the next command can clean up after an interruption.

@@ -61,14 +61,15 @@ public struct LabUp: Sendable {
         _ = try present.known(among: lab.topology.machines.map(\.name))
         try checkOrchestrator(present, before)
         try checkRequests(present, before)
-        if let changes = try await MachineChanges(lab).description() {
-            guard options.acceptsFormerMachines else { throw LabError(changes) }
-            lab.events(.note(changes))
+        let changes = MachineChanges(lab)
+        if let description = try await changes.description() {
+            guard options.acceptsFormerMachines else { throw LabError(description) }
+            lab.events(.note(description))
         }
         let images = try await LocalImage.find(lab.topology.images, in: lab.file.deletingLastPathComponent())
 
         var state = before ?? LabState(name: lab.name, file: lab.file.path, source: lab.source)
-        state.machineSettings = machineSettings(present, before)
+        state.machineSettings = changes.settings(of: present, after: before)
         state.file = lab.file.path
         state.replaceSource(by: lab.source)
         state.orchestrator = lab.topology.orchestrator
@@ -106,15 +107,6 @@ public struct LabUp: Sendable {
             if options.keepsOnFailure { throw error }
             try await rollBack(created.withLock { $0 }, to: before, after: error)
             throw error
-        }
-    }
-
-    /// Returns the settings of the lab file, except where an existing machine keeps others.
-    private func machineSettings(_ present: [FleetMachine], _ before: LabState?) -> [String: [String: String]] {
-        let existing = Set(present.filter { $0.state != nil }.map(\.name))
-        let recorded = before.map { MachineSettingsRecord.stored(in: $0, of: lab) } ?? [:]
-        return MachineSettingsRecord.all(of: lab).merging(recorded.filter { existing.contains($0.key) }) { wanted, former in
-            wanted.merging(former) { $1 }
         }
     }
 

@@ -8,13 +8,27 @@ import MachineModel
 /// The edits of a lab file, and of the files that it names, that its existing machines cannot follow.
 public struct MachineChanges: Sendable {
     private let lab: Workspace
+    /// The settings that the lab file has now, by machine.
+    private let wanted: [String: [String: String]]
 
-    public init(_ lab: Workspace) { self.lab = lab }
+    public init(_ lab: Workspace) {
+        self.lab = lab
+        wanted = MachineSettingsRecord.all(of: lab)
+    }
+
+    /// Returns the settings of the lab file, except where an existing machine keeps others.
+    func settings(of present: [FleetMachine], after before: LabState?) -> [String: [String: String]] {
+        let existing = Set(present.filter { $0.state != nil }.map(\.name))
+        let recorded = before.map { MachineSettingsRecord.stored(in: $0, of: lab) } ?? [:]
+        return wanted.merging(recorded.filter { existing.contains($0.key) }) { wanted, former in
+            wanted.merging(former) { $1 }
+        }
+    }
 
     /// Returns a text that names the edits, and the command that applies them; nil if the machines match the file.
     public func description() async throws -> String? {
         guard let state = try lab.store.load(lab.name) else { return nil }
-        let (recorded, wanted) = (MachineSettingsRecord.stored(in: state, of: lab), MachineSettingsRecord.all(of: lab))
+        let recorded = MachineSettingsRecord.stored(in: state, of: lab)
         let lines = try await lab.machines().filter { $0.state != nil }.compactMap { machine -> String? in
             guard let former = recorded[machine.name] else { return nil }
             guard let present = wanted[machine.name] else { return "\(machine.name): it is no longer in the file" }

@@ -1,6 +1,7 @@
 import DockerAPI
 import Foundation
 import LabFile
+import MachineHost
 import MachineModel
 
 /// Changes the engines of a lab as an operator would: drains a node, upgrades it, waits for the swarm, and activates it again. Meanwhile

@@ -1,6 +1,7 @@
 import Foundation
 import LabCompose
 import LabFile
+import MachineHost
 
 /// Runs the steps of a lab. Brings the lab up first if necessary, and takes it down afterwards unless it was up before.
 public struct LabRun: Sendable {

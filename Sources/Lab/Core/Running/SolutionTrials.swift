@@ -114,7 +114,7 @@ struct SolutionTrials {
     ///
     /// - Throws: ``StepError`` if a variant cannot be judged, or `CancellationError`.
     mutating func tryVariants() async throws {
-        let stopped = ((try? await lab.machines()) ?? []).filter { $0.state == .stopped }.map(\.name)
+        let stopped = try await lab.machines().filter { $0.state == .stopped }.map(\.name)
         let variants = SolutionVariant.all(of: solution, machines: lab.topology.machines.map(\.name))
             .filter { !exercise.acceptedVariants.contains($0.name) && $0.isPossible(whileOff: stopped) }
         guard !variants.isEmpty else {

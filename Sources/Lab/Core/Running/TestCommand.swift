@@ -1,5 +1,6 @@
 import Foundation
 import LabFile
+import MachineHost
 import Processes
 
 /// The command of `lab run -- COMMAND`. It runs after the steps, on this program's terminal.

@@ -8,11 +8,6 @@ final class Collected: Sendable {
     var names: [String] { list.withLock { $0 } }
 }
 
-/// Runs `body` to its end even if the surrounding task is cancelled, for example to clean up.
-package func uninterrupted<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws -> Value {
-    try await Task.detached { try await body() }.value
-}
-
 /// Runs `body` and cancels it after `limit`.
 ///
 /// - Throws: ``CommandTimedOut`` if the limit expires.

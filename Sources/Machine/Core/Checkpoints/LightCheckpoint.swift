@@ -29,11 +29,11 @@ struct LightCheckpoint: Sendable {
         guard states.count == machines.count else {
             throw MachineError.failed("checkpoint \"\(name)\" does not say which machines were on: rewind to another one")
         }
-        // A task of its own, which cancellation does not reach: all machines get their files back, or none.
-        try await Task {
+        // All machines get their files back, or none.
+        try await uninterrupted {
             try await mapConcurrently(machines) { if try await $0.stateIfPresent() != .stopped { try await $0.kill { _ in } } }
             try await run("restore", folders, doing: "restoring checkpoint \"\(name)\"")
-        }.value
+        }
         try Task.checkCancellation()
         try await mapConcurrently(zip(machines, states).filter { $0.1 == "on" }.map(\.0)) { machine in
             log("Rewinding \"\(machine.name)\"...")

@@ -199,12 +199,14 @@ extension Machine {
 
     public func restart(log: @escaping Log) async throws {
         log("Restarting \"\(name)\"...")
-        switch try await state() {
-        case .stopped, .saved: try await explainingBoot { try await driver.start(log: log) }
-        case .running: try await explainingBoot { try await driver.restart(log: log) }
-        default: return
+        try await watchingDisk { [self] in
+            switch try await state() {
+            case .stopped, .saved: try await explainingBoot { try await driver.start(log: log) }
+            case .running: try await explainingBoot { try await driver.restart(log: log) }
+            default: return
+            }
+            try await waitUntilUsable(log: log)
         }
-        try await waitUntilUsable(log: log)
     }
 
     /// Removes the machine with its disks, its address reservation and its folder.

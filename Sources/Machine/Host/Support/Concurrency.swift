@@ -28,3 +28,8 @@ package func mapConcurrently<Element: Sendable, Value: Sendable>(
         return try results.map { try $0.get() }.sorted { $0.index < $1.index }.map(\.value)
     }
 }
+
+/// Runs `body` to its end even if the surrounding task is cancelled, for example to clean up.
+package func uninterrupted<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws -> Value {
+    try await Task.detached { try await body() }.value
+}

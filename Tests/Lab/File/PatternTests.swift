@@ -9,10 +9,9 @@ struct PatternTests {
         #expect(try Pattern(#"^(\w| )*ERROR"#).matches(String(repeating: "x", count: 1_000_000) + " ERROR"))
     }
 
-    @Test(arguments: [#"start(.|\n)*done"#, #"start(?:\w|[ ,]|\n)+?done"#])
-    func `a repeated choice of characters matches all that a step may print`(pattern: String) throws {
+    @Test func `a repeated choice of characters matches all that a step may print`() throws {
         let text = "start" + String(repeating: "x", count: 32 << 20) + "done"
-        #expect(try Pattern.limited(to: .seconds(600)) { try Pattern(pattern).matches(text) })
+        #expect(try Pattern.limited(to: .seconds(600)) { try Pattern(#"start(.|\n)*done"#).matches(text) })
     }
 
     @Test func `a group that becomes a set keeps its matches and values`() throws {

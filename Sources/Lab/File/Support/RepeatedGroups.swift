@@ -4,6 +4,7 @@
 enum RepeatedGroups {
     /// Returns an expression with the same matches and groups.
     static func asSets(in text: String) -> String {
+        guard text.contains(")*") || text.contains(")+") else { return text }
         // Flags, quotations and nested sets change what the characters of the expression mean.
         guard !text.contains(#/\(\?[a-z-]|\\Q|\[[^\]]*\[|\[\^?\]/#) else { return text }
         // Escapes and sets match first, so that their parentheses are passed over.

@@ -83,6 +83,9 @@ class Life:
         self.data = {self.written}
 
     def check(self) -> None:
+        # A virtual machine may have met the full pool just as the command ended.
+        if not self.is_light and 'continue it with "machine start m1"' in sh("machine ssh m1 true || :"):
+            sh("machine start m1")
         found = {int(sh(f"machine ssh {name} cat data")) for name in self.machines}
         assert found <= self.data, f"the machines have {found} instead of {self.data}"
         assert checkpoints() == set(self.saved), f"the lab lists {checkpoints()} instead of {set(self.saved)}"

@@ -192,3 +192,11 @@ def test_machines_thaw_after_the_script_of_a_checkpoint_is_killed() -> None:
 
     assert failures.run("lab checkpoint new", kill_script).status == 2
     assert on("m1", "cat data") == "precious"
+
+
+def test_a_new_machine_outlasts_a_power_failure() -> None:
+    sh("machine create m1 && machine kill m1 && timeout 240 machine start m1")
+    try:
+        assert on("m1", "docker version --format ok") == "ok"
+    finally:
+        sh("machine rm -y m1")

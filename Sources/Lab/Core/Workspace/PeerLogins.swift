@@ -50,7 +50,10 @@ package struct PeerLogins: Sendable {
             record = try await Self.makeKey()
         }
         let settings = Self.settings(names: names, addresses: machines.compactMap(\.address))
-        let (fleet, script) = (lab.fleet, Data(Self.script(record, settings).utf8))
+        // The key has to outlast a power failure. A light machine would flush the whole host.
+        let flush = lab.topology.isLight ? "" : "\nsync\n"
+        let fleet = lab.fleet
+        let script = Data((Self.script(record, settings) + flush).utf8)
         try await forEachConcurrently(machines, limit: 8) { machine in
             let result = try await fleet.run(
                 "sudo -n sh -s", on: machine.name, input: script, timeout: .seconds(120), output: { _, _ in })

@@ -11,6 +11,7 @@ enum SSHCommand {
         let name = try session.names.first ?? session.defaultMachineName()
         let machine = try session.machines.machine(name)
         guard try await machine.state() == .running else {
+            try await machine.requireWritableDisk()
             throw MachineError.failed("Error: Cannot run SSH command: Host \"\(name)\" is not running")
         }
         try await SharedFolders(machine).revive()

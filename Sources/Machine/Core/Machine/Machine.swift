@@ -336,6 +336,12 @@ extension Machine {
         try store.save(configuration)
     }
 
+    /// Lets a virtual machine write its files to its disks. A power failure within half a minute would otherwise leave new keys empty.
+    func flushDisks() async throws {
+        guard driver is LibvirtDriver else { return }
+        try await driver.shell().check("sync", doing: "writing the files of \"\(name)\" to its disk")
+    }
+
     func provision(with provisioner: Provisioner) async throws {
         try provisioner.makeCertificates()
         let former = try await provisioner.readSettings()
@@ -343,6 +349,7 @@ extension Machine {
             let engine = try await provisioner.configure(former)
             provisioner.log("Checking connection to Docker...")
             try await provisioner.waitForEngine(toRead: engine)
+            try await flushDisks()
         } catch {
             // In a task of its own, because this one may be cancelled.
             await Task { await provisioner.restore(former) }.value

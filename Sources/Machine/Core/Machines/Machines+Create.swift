@@ -29,6 +29,7 @@ extension Machines {
                     try await (machine.driver as? any DomainDriver)?.configureCards()
                     try await SharedFolders(machine).mount()
                     try await Customizer(machine: machine, log: driverLog).complete(request)
+                    try await machine.flushDisks()
                 }
             case .generic: try await configureHost(request, configuration(for: request, kind: kind), log: log)
             case .none:

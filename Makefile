@@ -183,7 +183,7 @@ test-system-images: test-build
 	$(AS_ROOT) Tests/Systems/images/build $(SYSTEMS)
 
 # Before the first release, the last published state whose swarms have an older version.
-PREVIOUS ?= $(or $(shell git describe --tags --abbrev=0 HEAD^ 2>/dev/null),19af1a04)
+PREVIOUS ?= $(or $(shell git describe --tags --abbrev=0 HEAD^ 2>/dev/null),06bdfc3c)
 
 test-previous: test-build archives
 	scripts/build/previous-release $(PREVIOUS) '$(SWIFT_FLAGS)' '$(RELEASE_FLAGS)'
@@ -197,7 +197,7 @@ NEW_SEED = $(or $(SEED),$(shell shuf -i 1-999999 -n 1))
 
 robustness: export SWARMLAB_MINUTES = $(MINUTES)
 robustness: test-build
-	$(WITH_TESTED) SWARMLAB_SEED=$(NEW_SEED) $(AS_ROOT) scripts/nodes-bed $(BUILT)/swarmlabPackageTests.xctest \
+	$(WITH_TESTED) SWARMLAB_SEED=$(NEW_SEED) $(AS_ROOT) scripts/environments/nodes-bed $(BUILT)/swarmlabPackageTests.xctest \
 		--testing-library swift-testing --filter 'EndToEndTests\.NodesRobustness'
 
 simulate: test-compile
@@ -216,14 +216,12 @@ differences-vm: test-build
 # Lets labs live with drawn failures, for MINUTES from SEED on.
 MINUTES = 40
 test-robustness: test-build
-	$(AS_ROOT) $(WITH_TESTED) PATH="$(abspath bin):$$PATH" PYTHONPATH=$(abspath Tests/Support) scripts/in-testbed \
+	$(AS_ROOT) $(WITH_TESTED) PATH="$(abspath bin):$$PATH" PYTHONPATH=$(abspath Tests/Support) scripts/environments/in-testbed \
 		$(abspath Tests/Robustness/find_losses.py) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
 
 # The optimized packages on emulated computers. COMPUTERS has names of files in Tests/Computers.
 test-host: sudo package
 	$(AS_ROOT) scripts/test/computers .build-packages $(COMPUTERS)
-
-include scripts/test/former-targets.mk
 
 # --- Benchmarks. docs/reference/figures.md has their results. ---
 
@@ -254,20 +252,20 @@ bench-class: sudo setup-tests images
 
 # Compares cluster operations with Docker's Swarm mode.
 bench-swarm: sudo setup-tests images
-	$(AS_ROOT) scripts/nodes-bed scripts/bench/swarm $(RUNS_OPTION)
+	$(AS_ROOT) scripts/environments/nodes-bed scripts/bench/swarm $(RUNS_OPTION)
 
 # Compares services with Docker's Swarm mode.
 bench-services: sudo setup-tests images
-	$(AS_ROOT) scripts/nodes-bed scripts/bench/services $(RUNS_OPTION)
+	$(AS_ROOT) scripts/environments/nodes-bed scripts/bench/services $(RUNS_OPTION)
 
 # Compares published ports and virtual addresses with Docker's Swarm mode.
 bench-mesh: sudo setup-tests images
-	$(AS_ROOT) scripts/in-testbed scripts/bench/mesh --machines --runs $(or $(RUNS),3)
-	$(AS_ROOT) scripts/nodes-bed scripts/bench/mesh --runs $(or $(RUNS),3) swarmd
+	$(AS_ROOT) scripts/environments/in-testbed scripts/bench/mesh --machines --runs $(or $(RUNS),3)
+	$(AS_ROOT) scripts/environments/nodes-bed scripts/bench/mesh --runs $(or $(RUNS),3) swarmd
 
 # Compares classic Swarm with a single engine.
 bench-classic: sudo setup-tests images
-	SWARM=bin/swarm $(AS_ROOT) scripts/nodes-bed scripts/bench/classic $(RUNS_OPTION)
+	SWARM=bin/swarm $(AS_ROOT) scripts/environments/nodes-bed scripts/bench/classic $(RUNS_OPTION)
 
 # Measures the scheduler.
 bench-scheduler:
@@ -277,17 +275,17 @@ bench-scheduler:
 # Measures a swarm of 1,000 simulated nodes.
 bench-scale: sudo setup-tests images
 	$(COMPILE_RELEASE) --choose='--product simulated-nodes' $(RELEASE)/release simulated-nodes
-	PATH="$(abspath $(RELEASE))/release:$$PATH" $(AS_ROOT) scripts/nodes-bed scripts/bench/scale
+	PATH="$(abspath $(RELEASE))/release:$$PATH" $(AS_ROOT) scripts/environments/nodes-bed scripts/bench/scale
 
 # Creates and removes 1,000 large configs on a manager with little memory.
 bench-store: sudo setup-tests images
-	$(AS_ROOT) scripts/nodes-bed scripts/bench/store
+	$(AS_ROOT) scripts/environments/nodes-bed scripts/bench/store
 
 TASKS =
 
 # Measures what remains after many tasks, 10,000 or TASKS.
 bench-leaks: sudo setup-tests images
-	$(AS_ROOT) scripts/nodes-bed scripts/bench/leaks $(TASKS)
+	$(AS_ROOT) scripts/environments/nodes-bed scripts/bench/leaks $(TASKS)
 
 # --- Sources. ---
 

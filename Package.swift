@@ -171,7 +171,9 @@ let package = Package(
             path: "Sources/Lab/Hosts",
             resources: scripts, swiftSettings: settings),
         // Compose files, converted to stacks.
-        .target(name: "LabCompose", dependencies: ["LabFile"] + yaml, path: "Sources/Lab/Compose", swiftSettings: settings),
+        .target(
+            name: "LabCompose", dependencies: ["LabFile", "MachineModel", "Processes"] + yaml, path: "Sources/Lab/Compose",
+            swiftSettings: settings),
         // The lab file and its meaning: machines, steps, kinds of faults and of expectations. Touches no machine.
         .target(
             name: "LabFile", dependencies: ["MachineModel", "Processes"] + yaml, path: "Sources/Lab/File", resources: scripts,
@@ -218,7 +220,7 @@ let package = Package(
         .target(
             name: "SwarmStore",
             dependencies: [
-                "SwarmSecurity", "SwarmSupport", "EtcdRPC", "DockerAPIClient", "Processes",
+                "SwarmSecurity", "SwarmSupport", "EtcdRPC", "DockerAPIClient", "Processes", "CSystemCalls",
                 .product(name: "GRPCNIOTransportHTTP2Posix", package: "grpc-swift-nio-transport"),
                 .product(name: "NIOConcurrencyHelpers", package: "swift-nio"),
             ] + nio + logging,

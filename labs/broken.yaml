@@ -47,8 +47,6 @@ lesson:
       puis le réseau des machines. Recommencez la leçon pour une autre cause.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 3
 machines:

@@ -30,7 +30,6 @@ lesson:
       * Docker l'a remplacé par le mode swarm.
 
 standIns: true
-strict: true
 defaults:
   role: none
   driver: virtualbox

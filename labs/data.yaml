@@ -33,8 +33,6 @@ lesson:
       * Ils ne changent jamais : créez-en un nouveau, et montez-le sous le même nom de fichier.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

@@ -35,8 +35,6 @@ lesson:
       | `restart_policy` | si, quand et combien de fois une tâche terminée est remplacée |
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

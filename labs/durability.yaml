@@ -32,8 +32,6 @@ lesson:
       * `lab try compose.yaml --survive` fait ce test avec votre propre stack.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 

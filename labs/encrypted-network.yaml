@@ -6,7 +6,6 @@ name: encrypted-network
 description: An encrypted overlay network between two machines, checked with packet counters.
 
 standIns: true
-strict: true
 orchestrator: swarmd
 defaults: {memory: 768}
 managers: 1

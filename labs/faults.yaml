@@ -30,8 +30,6 @@ lesson:
       * Les conteneurs continuent sans leurs managers, mais personne ne les remplace.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 3
 workers: 1

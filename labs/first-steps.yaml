@@ -31,8 +31,6 @@ lesson:
       * Un port publié est ouvert sur chaque nœud.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {role: none, memory: 768}
 machines:
   manager-1:

@@ -6,7 +6,6 @@ name: hardware-faults
 description: Slow connections, slow and full disks, and a wrong clock in a swarm of virtual machines.
 
 standIns: true
-strict: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

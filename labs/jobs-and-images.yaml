@@ -29,8 +29,6 @@ lesson:
       * Une image que vous construisez n'est que sur cette machine. Les autres nœuds la tirent d'un **registre**, dont l'adresse figure au début du nom de l'image.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

@@ -33,8 +33,6 @@ lesson:
       * Avec `metrics-addr`, un moteur publie des **métriques**, que collecte un programme comme Prometheus.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

@@ -33,8 +33,6 @@ lesson:
       * Les nœuds ont besoin de 2377/tcp (ordres), 7946/tcp et udp (découverte des nœuds), et 4789/udp (paquets des conteneurs).
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

@@ -35,8 +35,6 @@ lesson:
       * **Drain** déplace les tâches. Elles ne reviennent pas d'elles-mêmes.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 machines:
   manager-1: {role: manager, labels: {zone: a}}

@@ -31,8 +31,6 @@ lesson:
       * Donnez au swarm un compte en lecture seule, dont le mot de passe n'expire pas à votre insu.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

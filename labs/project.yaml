@@ -28,8 +28,6 @@ lesson:
       Une stack qui tourne ne prouve pas grand-chose. Lancez `lab try compose.yaml --survive` sur la vôtre, et dans votre CI.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: {count: 1, labels: {storage: ssd}}

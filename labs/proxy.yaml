@@ -31,8 +31,6 @@ lesson:
       * Des proxys comme Traefik lisent leurs routes dans les étiquettes des services, et obtiennent eux-mêmes leurs certificats.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

@@ -33,8 +33,6 @@ lesson:
       * `docker swarm init --force-new-cluster` repart de l'état d'un seul manager. Ne l'utilisez que si les autres sont perdus pour de bon.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 3
 machines:

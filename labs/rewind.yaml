@@ -6,7 +6,6 @@ name: rewind
 description: Break a swarm beyond repair, rewind it to a checkpoint, and suspend and resume the lab.
 
 standIns: true
-strict: true
 defaults: {memory: 768}
 managers: {count: 3, names: "m{n}"}
 

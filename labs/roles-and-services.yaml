@@ -34,8 +34,6 @@ lesson:
       * Le swarm remplace les tâches perdues, mais ne déplace pas celles qui vont bien.
 
 standIns: true
-strict: true
-faithful: true
 defaults:
   role: none
   memory: 768

@@ -6,7 +6,6 @@ name: routing-mesh
 description: Published ports answer on every node, even during updates and failures.
 
 standIns: true
-strict: true
 orchestrator: swarmd
 defaults: {memory: 768}
 managers: 3

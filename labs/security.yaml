@@ -39,8 +39,6 @@ lesson:
       | une écoute entre les nœuds | `--opt encrypted` |
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

@@ -33,8 +33,6 @@ lesson:
       * Un service **répliqué** a un nombre de tâches, un service **global** une tâche sur chaque nœud.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

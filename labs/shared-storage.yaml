@@ -6,7 +6,6 @@ name: shared-storage
 description: A task moves and finds its data on a file server, which then is cut off.
 
 standIns: true
-strict: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

@@ -30,8 +30,6 @@ lesson:
       * Le serveur de fichiers est désormais un point unique de défaillance, et une base de données doit toujours n'avoir qu'un seul écrivain.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

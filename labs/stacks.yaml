@@ -33,8 +33,6 @@ lesson:
       * Seul `--prune` supprime les services qui ont quitté le fichier.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

@@ -30,8 +30,6 @@ lesson:
       * Un **secret** est un fichier dans les conteneurs qui le demandent, et nulle part ailleurs.
 
 standIns: true
-strict: true
-faithful: true
 machines:
   manager:
     role: none

@@ -39,8 +39,6 @@ lesson:
       | Failed | le programme s'est arrêté | `docker service logs` |
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: {count: 1, labels: {zone: north}}

@@ -34,8 +34,6 @@ lesson:
       * Les managers ont besoin d'une majorité : ayez-en un, trois ou cinq.
 
 standIns: true
-strict: true
-faithful: true
 defaults:
   role: none          # the steps form the swarm
   driver: virtualbox

@@ -30,8 +30,6 @@ lesson:
       * Seuls les managers modifient le swarm.
 
 standIns: true
-strict: true
-faithful: true
 defaults:
   role: none
   driver: virtualbox

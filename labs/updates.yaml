@@ -41,8 +41,6 @@ lesson:
       | la même chose, sans vous | `--update-failure-action rollback` |
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768}
 managers: 1
 workers: 1

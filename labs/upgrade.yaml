@@ -6,7 +6,6 @@ name: upgrade
 description: A rolling upgrade from Docker 26 to 28, while requests are counted.
 
 standIns: true
-strict: true
 defaults: {memory: 768, engine: {version: 26}}
 managers: 1
 workers: 2

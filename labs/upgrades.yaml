@@ -31,8 +31,6 @@ lesson:
       * Les tâches ne reviennent pas d'elles-mêmes : `docker service update --force`.
 
 standIns: true
-strict: true
-faithful: true
 defaults: {memory: 768, engine: {version: 26}}
 managers: 1
 workers: 1

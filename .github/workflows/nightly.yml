@@ -43,7 +43,7 @@ jobs:
               make setup-tests test-build images
               curl --fail --remote-name https://download.docker.com/linux/static/stable/x86_64/docker-29.7.2.tgz
               for lab in tutorial-3-nodes tutorial-4-nodes swarm-mode networking; do
-                scripts/in-testbed bin/lab run --light --engine-version "$PWD/docker-29.7.2.tgz" "labs/$lab.yaml"
+                scripts/environments/in-testbed bin/lab run --light --engine-version "$PWD/docker-29.7.2.tgz" "labs/$lab.yaml"
               done
           - name: Publishers' cloud images
             command: |

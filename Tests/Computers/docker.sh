@@ -21,10 +21,10 @@ test_environment_works_in_a_container() {
     cp -d /bin /sbin /lib /lib64 /tmp/image
     ln -s /run /tmp/image/var/run
     tar -C /tmp/image -c . | docker import - runner
-    if OUTPUT=$("${container[@]}" runner /opt/swarmlab/scripts/testbed true 2>&1); then return 1; fi
+    if OUTPUT=$("${container[@]}" runner /opt/swarmlab/scripts/environments/testbed true 2>&1); then return 1; fi
     [[ $OUTPUT == *'is on overlayfs'* ]]
     # The sleep is the process that a runner keeps in the container.
-    "${container[@]}" --volume /var/tmp --volume /root runner sh -c 'sleep 3600 & /opt/swarmlab/scripts/in-testbed sh -ec "$0"' '
+    "${container[@]}" --volume /var/tmp --volume /root runner sh -c 'sleep 3600 & /opt/swarmlab/scripts/environments/in-testbed sh -ec "$0"' '
         machine create --light n1
         machine ssh n1 docker run --rm --memory 64m hello-world
         virsh -c lxc:///system destroy n1

@@ -20,7 +20,9 @@ Answer = TypeVar("Answer")
 PATIENCE = 7
 # The seconds after which swarms are compared although they are not quiet. Docker's gossip takes up to 60 to recover.
 LIMIT = 70
-# The same while tasks wait for their predecessors. In each slot, Docker may wait a minute for one that has never started.
+# The seconds after which a worker of either swarm has found its restarted manager in the gossip again.
+GOSSIP_RETURN = 62
+# The limit while tasks wait for their predecessors. In each slot, Docker may wait a minute for one that has never started.
 WAITING_LIMIT = 200
 
 
@@ -79,6 +81,7 @@ class Comparison:
         self.outcomes: list[Outcome] = []
         self.accepts = accepts
         self._swarms = (ours, dockers)
+        self._gossip_return = 0.0
 
     def run(self, steps: list[Step], known: set[str]) -> Iterator[tuple[int, Difference]]:
         """Yields each new kind of difference, with the number of steps that led to it.
@@ -129,7 +132,10 @@ class Comparison:
         """Runs a step. Then waits until both swarms are quiet and alike, or have been different for long enough."""
         since = time.time()
         results = self._run(step)
-        wait = Wait(PATIENCE * self._swarms[0].slowness, LIMIT * self._swarms[0].slowness)
+        if step.role == "manager" and re.search(r"restart docker|swarm unlock$", step.line):
+            self._gossip_return = time.monotonic() + GOSSIP_RETURN
+        lateness = max(0, self._gossip_return - time.monotonic())
+        wait = Wait(PATIENCE * self._swarms[0].slowness + lateness, LIMIT * self._swarms[0].slowness + lateness)
         # A job has run twice even if its second task is deleted meanwhile.
         repeated: list[set[str]] = [set(), set()]
         while True:

@@ -13,7 +13,9 @@ from swarm import INVITATION, ROLES
 
 # A program that logs a line, listens on port 80, and ends at once when it is told to.
 SERVER = ["sh", "-c", 'trap "exit 0" TERM; echo up; httpd 2>/dev/null; sleep 1d & wait']
-NAMES = re.compile(r"\b(?:(?:[nsxk]|ct)[1-3]|st)\b")
+NAMES = re.compile(r"\b(?:(?:[nsxk]|ct)[1-3]|s[tu])\b")
+# One that ignores the request to stop, so that its networks outlast it for the grace period.
+SLOW_TO_STOP = ["sh", "-c", "echo up; httpd; sleep 1d"]
 # No name is hexadecimal: the engine would take that of a missing container for the beginning of an ID.
 SERVICES, NETWORKS, CONTAINERS = ["s1", "s2"], ["n1", "n2"], ["ct1", "ct2"]
 CURL = "curl -sg --unix-socket /run/docker.sock"
@@ -122,6 +124,9 @@ class Typist:
         if self._random.random() < 0.4:
             place = self._random.randint(4, length)
             steps[place:place] = self._episode()
+        if self._random.random() < 0.6:
+            place = self._random.randint(2, length // 2)
+            steps[place:place] = self._random.choice([self._haste, self._overlapping_updates, self._replace_stack])()
         return steps + (self._move_container() if self._random.random() < 0.1 else [])
 
     def _one(self, *choices: str) -> str:
@@ -251,6 +256,49 @@ class Typist:
         self._job_mode = mode
         file = shlex.quote(json.dumps({"version": "3.9", "services": services}))
         return Step("manager", f"echo {file} | docker stack deploy -d -c -", self._random.choice([(), ("--prune",)]), "st")
+
+    def _replace_stack(self) -> list[Step]:
+        """Returns steps that deploy a stack while the task of a removed one still stops."""
+        web = {"image": "busybox", "command": SLOW_TO_STOP, "stop_grace_period": "6s", "deploy": {"mode": "global"}}
+        deploy = f"echo {shlex.quote(json.dumps({'version': '3.9', 'services': {'web': web}}))} | docker stack deploy -d -c -"
+        gateway = "$(docker network inspect -f '{{(index .IPAM.Config 0).Gateway}}' docker_gwbridge)"
+        successor = self._one("st", "st", "su")
+        return [
+            Step("manager", "docker stack rm st"),
+            Step("manager", f"{deploy} su"),
+            Step("manager", f"former={gateway}; docker stack rm su; {deploy} {successor}; sleep 8; test $former = {gateway}"),
+            Step("manager", f"docker stack rm {successor}"),
+        ]
+
+    def _overlapping_updates(self) -> list[Step]:
+        """Returns steps that update a service again while its new tasks are still starting."""
+        name = self._old(SERVICES)
+        health = "--health-cmd 'test -e /ready' --health-interval 1s --health-start-period 1m"
+        order = self._one("start-first", "start-first", "stop-first")
+        create = f"docker service create -d --name {name} --init --restart-condition none --update-monitor 1s --rollback-monitor 1s"
+        changes = [f"update -d --env-add V={number}" for number in range(self._random.randint(1, 3))]
+        changes.append(self._one("update -d --env-add V=last", "update -d --args false", "rollback -d", "update -d --label-add tier=web"))
+        return [
+            Step("manager", f"docker service rm {name}"),
+            Step("manager", f"{create} {health} --update-order {order} busybox sh -c 'sleep 12; touch /ready; exec sleep 1d'"),
+            Step("manager", "; sleep 2; ".join(f"docker service {change} {name}" for change in changes)),
+        ]
+
+    def _haste(self) -> list[Step]:
+        """Returns commands that follow each other without a pause, as in a script."""
+        name, network = self._old(SERVICES), self._old(NETWORKS)
+        program = f"--stop-grace-period 6s --update-monitor 1s busybox {shlex.join(SLOW_TO_STOP)}"
+        create, remove = f"docker service create -d --name {name}", f"docker service rm {name}"
+        scripts = [
+            [remove, f"{create} {program}"],
+            [f"docker service scale -d {name}=3", f"docker service scale -d {name}=1"],
+            [f"docker service update -d --publish-rm 80 {name}", f"docker service update -d --publish-add 8082:80 {name}"],
+            [remove, f"docker network rm {network}", f"docker network create -d overlay {network}"],
+            ["docker node update --availability drain worker", "docker node update --availability active worker"],
+            [remove, "echo a | docker secret create x3 -", f"{create} --secret x3 {program}", remove, "docker secret rm x3"],
+        ]
+        first = Step("manager", f"{create} --network {network} -p 8082:80 --constraint node.role==manager {program}")
+        return [Step("manager", remove), first, Step("manager", "; ".join(self._random.choice(scripts)))]
 
     def _compose(self) -> Step:
         self._places["ct3"] = "manager"

@@ -1,4 +1,4 @@
-"""A faithful swarm of a manager and a worker, in the test environment of scripts/nodes-bed."""
+"""A swarm of a manager and a worker, in the test environment of scripts/environments/nodes-bed."""
 
 import http.client
 import json
@@ -70,7 +70,7 @@ class Swarm:
 
     def _create(self, uses_engine: bool) -> None:
         command = ["renew", *(["--engine"] if uses_engine else []), *self.machines.values()]
-        subprocess.run(command, check=True, env=os.environ | {"MACHINE_FAITHFUL": "1"})
+        subprocess.run(command, check=True)
 
     def _command(self, role: str, words: list[str]) -> list[str]:
         """Returns the command line that runs a program as root of a machine."""
@@ -142,7 +142,7 @@ class VirtualSwarm(Swarm):
         orchestrator = "engine" if uses_engine else "swarmd"
         for role in ROLES:
             command = ["machine", "create", "--orchestrator", orchestrator, "--ip", self.addresses[role], self.machines[role]]
-            subprocess.run(command, check=True, env=os.environ | {"MACHINE_LIGHT": "0", "MACHINE_FAITHFUL": "1"}, stdout=subprocess.DEVNULL)
+            subprocess.run(command, check=True, env=os.environ | {"MACHINE_LIGHT": "0"}, stdout=subprocess.DEVNULL)
 
     def _folder(self, role: str) -> Path:
         return Path(os.environ["MACHINE_STORAGE_PATH"], "machines", self.machines[role])

@@ -1,4 +1,4 @@
-"""Real clients against both orchestrators. Each runs twice, and its second run changes nothing. Run them with `make test-clients`."""
+"""Real clients against both orchestrators. Each runs twice, and its second run changes nothing. Run them with `make test TIER=clients`."""
 
 import json
 import os

@@ -1,6 +1,6 @@
 """What becomes of TCP connections to a service when its task, node or firewall fails, or when they are idle.
 
-Docker's load balancer needs virtual machines. swarmd runs on light ones, in a faithful swarm.
+Docker's load balancer needs virtual machines. swarmd runs on light ones.
 """
 
 import socket

@@ -20,12 +20,8 @@ struct Cluster: Sendable {
     }
 
     /// Creates a swarm: the first hosts are its managers, the others its workers.
-    init(_ orchestrator: Orchestrator, managers: Int, workers: Int = 0, disk: String? = nil, isFaithful: Bool = false)
-        async throws
-    {
+    init(_ orchestrator: Orchestrator, managers: Int, workers: Int = 0, disk: String? = nil) async throws {
         try await self.init(orchestrator, hosts: managers + workers, disk: disk)
-        // As `machine create --faithful` does.
-        if isFaithful { try await self[1].configureEngine(#".labels += ["swarmlab.faithful=true"]"#) }
         try await self[1].sh("docker swarm init")
         for host in hosts.dropFirst() {
             try await join(host, as: host.number <= managers ? "manager" : "worker")

@@ -2,7 +2,7 @@ import Foundation
 import Processes
 import Testing
 
-/// The test environment: light machines, controlled by `scripts/nodes-bed`.
+/// The test environment: light machines, controlled by `scripts/environments/nodes-bed`.
 enum Environment {
     /// Runs one of the environment's commands, such as `power-off node-1`.
     static func run(_ words: [String]) async throws {
@@ -48,11 +48,6 @@ struct Host: Sendable, Equatable {
     /// Changes `daemon.json` with a filter of jq. The engine does not restart.
     func configureEngine(_ filter: String) async throws {
         try await sh("jq '\(filter)' /etc/docker/daemon.json >/tmp/daemon.json && cp /tmp/daemon.json /etc/docker/")
-    }
-
-    /// Returns true if swarmd has logged a kindness whose description contains this text.
-    func hasBeenKind(_ text: String) async throws -> Bool {
-        try await sh("journalctl -u swarmd -o cat | grep 'more forgiving than Docker' || true").contains(text)
     }
 
     /// Ends swarmd as in a crash, and keeps systemd from restarting it.

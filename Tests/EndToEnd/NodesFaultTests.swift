@@ -78,7 +78,7 @@ struct NodesFaultTests {
     func `a worker without power is down until it returns`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
         try await cluster.powerOff([cluster[2]])
-        try await eventually("the node is down", within: orchestrator == .swarmd ? .seconds(10) : .seconds(40)) {
+        try await eventually("the node is down", within: .seconds(40)) {
             try await cluster.nodes().last == "node-2 Down Active"
         }
         try await cluster.powerOn([cluster[2]])
@@ -89,7 +89,7 @@ struct NodesFaultTests {
     func `a node without its engine is down until the engine returns`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 3)
         try await cluster[1].sh("docker service create -q --name web --replicas 3 \(NodesServicesTests.sleeper)")
-        try await cluster[1].sh("systemctl stop docker")
+        try await cluster[1].sh("systemctl stop docker docker.socket")
         try await eventually("another manager leads") {
             let nodes = try await cluster.nodes(at: cluster[2])
             return nodes.first == "node-1 Down Active Unreachable" && nodes.contains { $0.hasSuffix(" Leader") }
@@ -98,9 +98,7 @@ struct NodesFaultTests {
             let tasks = try await cluster.tasks("web", at: cluster[2])
             return tasks.count == 3 && tasks.allSatisfy { $0.hasSuffix(" Running") && !$0.contains("node-1") }
         }
-        if orchestrator == .swarmd {
-            #expect(try await cluster.nodes(at: cluster[1]) == cluster.nodes(at: cluster[2]))
-        }
+        #expect(try await !cluster[1].attempt("docker node ls").succeeded)
         try await cluster[1].sh("systemctl start docker")
         try await eventually("the node is ready") {
             try await cluster.nodes(at: cluster[2]).first == "node-1 Ready Active Reachable"

@@ -2,69 +2,9 @@ import Foundation
 import TestRequirements
 import Testing
 
-/// Managers that return with a different address or an expired certificate.
+/// Managers that return with an expired certificate, or without the others.
 @Suite(.needsHosts, .serialized)
 struct NodesMoveTests {
-    /// One of three managers, or two at once, which then know only each other's old addresses.
-    @Test(arguments: Orchestrator.swarmdOnly, [1, 2])
-    func `managers that return with new addresses are found`(_ orchestrator: Orchestrator, _ count: Int) async throws {
-        let cluster = try await Cluster(orchestrator, managers: 3)
-        try await cluster[1].sh("docker node update --label-add a=b node-1")
-        let movers = cluster.hosts.prefix(count)
-        for host in movers { try await host.stopSwarmd() }
-        for host in movers { try await host.move(to: host.number + 30) }
-        for host in movers { try await host.startSwarmd() }
-        try await allManagersServe(cluster)
-        for host in movers {
-            try await eventually("\(host.name) is listed with its new address") {
-                try await cluster[3].sh("docker node inspect -f '{{.Status.Addr}} {{.ManagerStatus.Addr}}' \(host.name)")
-                    == "10.77.0.\(host.number + 30) 10.77.0.\(host.number + 30):2377"
-            }
-        }
-        #expect(try await cluster[1].hasBeenKind("its address had changed"))
-        // Every manager knows the new addresses, so the ones that stayed may now go.
-        for host in cluster.hosts {
-            try await eventually("\(host.name) knows where the managers are") {
-                let known = try await host.sh("docker info -f '{{json .Swarm.RemoteManagers}}'")
-                return movers.allSatisfy { known.contains("\"10.77.0.\($0.number + 30):2377\"") }
-            }
-        }
-        try await eventually("the store knows the addresses") {
-            try await cluster[3].storeKnows(movers.map { "10.77.0.\($0.number + 30)" })
-        }
-        for host in cluster.hosts.dropFirst(count) {
-            try await host.stopSwarmd()
-            try await host.move(to: host.number + 30)
-            try await host.startSwarmd()
-        }
-        try await allManagersServe(cluster)
-        #expect(try await cluster[2].sh("docker node inspect -f '{{json .Spec.Labels}}' node-1") == #"{"a":"b"}"#)
-    }
-
-    @Test(arguments: Orchestrator.swarmdOnly)
-    func `running nodes can change their addresses`(_ orchestrator: Orchestrator) async throws {
-        let cluster = try await Cluster(orchestrator, managers: 2, workers: 1)
-        // All but one.
-        try await cluster[1].move(to: 41)
-        try await cluster[3].move(to: 43)
-        for (number, address) in [(1, "10.77.0.41"), (3, "10.77.0.43")] {
-            try await eventually("node-\(number) is listed with its new address") {
-                try await cluster[2].sh("docker node inspect -f '{{.Status.Addr}} {{.Status.State}}' node-\(number)")
-                    == "\(address) ready"
-            }
-        }
-        try await eventually("both are managers") {
-            try await cluster.nodes().filter { $0.hasSuffix(" Leader") || $0.hasSuffix(" Reachable") }.count == 2
-        }
-        // A manager that joins now receives the new addresses.
-        try await cluster[3].sh("docker swarm leave")
-        let token = try await cluster.token("manager")
-        try await cluster[3].sh("docker swarm join --token \(token) 10.77.0.41:2377")
-        try await eventually("all three are managers") {
-            try await cluster.nodes().filter { $0.hasSuffix(" Leader") || $0.hasSuffix(" Reachable") }.count == 3
-        }
-    }
-
     @Test(arguments: Orchestrator.swarmdOnly)
     func `managers recover from expired store certificates`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 2)
@@ -144,13 +84,6 @@ extension Host {
     func move(to number: Int) async throws {
         try await sh(
             "ip -4 addr flush dev eth0 && ip addr add 10.77.0.\(number)/24 dev eth0 && ip route replace default via 10.77.0.1")
-    }
-
-    /// Returns true if this host's store knows its members at these addresses.
-    fileprivate func storeKnows(_ addresses: [String]) async throws -> Bool {
-        let peer = "/run/swarmd/peer/peer"
-        let text = try await sh("curl -sk --http1.1 --cert \(peer).crt --key \(peer).key https://127.0.0.1:2380/members")
-        return addresses.allSatisfy { text.contains("https://\($0):7946") || text.contains("https://\($0):2380") }
     }
 
     /// Replaces the certificate of this host's store with an expired one.

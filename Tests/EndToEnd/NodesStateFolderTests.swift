@@ -12,11 +12,11 @@ struct NodesStateFolderTests {
     private static let backup = withoutEngine("tar czf /root/swarm.tgz -C /var/lib/docker swarm")
     private static let restore = withoutEngine("rm -rf /var/lib/docker/swarm; tar xzf /root/swarm.tgz -C /var/lib/docker")
 
-    @Test(arguments: Orchestrator.underTest, [true, false])
+    @Test(arguments: Orchestrator.underTest)
     func `a backup brings back what was removed, and deleting the folder resets a node`(
-        _ orchestrator: Orchestrator, isFaithful: Bool
+        _ orchestrator: Orchestrator
     ) async throws {
-        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1, isFaithful: isFaithful)
+        let cluster = try await Cluster(orchestrator, managers: 1, workers: 1)
         let (manager, worker) = (cluster[1], cluster[2])
         try await manager.sh("echo keep | docker config create precious -; docker network create -d overlay shared")
         try await manager.sh("docker service create -d --name web --mode global --network shared whoami")

@@ -8,9 +8,8 @@ enum Orchestrator: String, CaseIterable, Sendable {
     /// Orchestrators listed in the variable `ORCHESTRATORS`, separated by spaces; both by default.
     static let underTest = ProcessInfo.processInfo.environment["ORCHESTRATORS"].map(named) ?? allCases
 
-    static func named(in names: String) -> [Orchestrator] {
-        // `stock` is the engine's former name.
-        let chosen = names.split(separator: " ").compactMap { Orchestrator(rawValue: $0 == "stock" ? "engine" : String($0)) }
+    private static func named(in names: String) -> [Orchestrator] {
+        let chosen = names.split(separator: " ").compactMap { Orchestrator(rawValue: String($0)) }
         return allCases.filter(chosen.contains)
     }
 

@@ -1,5 +1,4 @@
 name: lesson
-strict: true
 machines:
   one: none
 steps:

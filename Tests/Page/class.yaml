@@ -1,5 +1,4 @@
 name: page-class
-strict: true
 machines:
   one: none
 steps:

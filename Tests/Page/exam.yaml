@@ -1,5 +1,4 @@
 name: page-exam
-strict: true
 machines:
   one: none
 steps:

@@ -1,5 +1,4 @@
 name: page-lesson
-strict: true
 description: {en: Exercises for the tests of the page., fr: Des exercices pour les tests de la page.}
 managers: 1
 workers: 1

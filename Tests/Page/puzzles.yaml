@@ -1,5 +1,4 @@
 name: page-puzzles
-strict: true
 machines:
   one: none
 steps:

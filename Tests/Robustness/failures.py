@@ -28,7 +28,7 @@ class Result:
 
 def mount_disks() -> None:
     """Gives the store and the pool file systems of their own, which can be made full."""
-    assert os.environ.get("SWARMLAB_BED") == "1", "run this with scripts/in-testbed"
+    assert os.environ.get("SWARMLAB_BED") == "1", "run this with scripts/environments/in-testbed"
     for disk in (STORE, POOL):
         disk.mkdir(exist_ok=True)
         sh(f"mount -t tmpfs -o size={ROOM},mode=755 tmpfs {disk}")

@@ -123,12 +123,12 @@ def test_exec_outlives_a_power_failure_of_its_machine() -> None:
     )
 
 
-@pytest.mark.parametrize(("setting", "subject"), [("", "swarmd with Docker's timeouts"), ("engine", "Docker's Swarm mode")])
+@pytest.mark.parametrize(("setting", "subject"), [("swarmd", "swarmd"), ("engine", "Docker's Swarm mode")])
 def test_the_first_line_says_whose_times_a_test_measures(setting: str, subject: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LAB_TEST_ORCHESTRATOR", setting)
     Path("compose.yaml").write_text("services: {idle: {image: busybox, command: sleep 600}}")
-    Path("cluster.yaml").write_text("{name: first, managers: 1, faithful: true}")
-    Path("test_first.py").write_text(f"def test_it(swarm):\n    swarm['manager-1'].{'fail' if setting else 'succeed'}('pgrep -x swarmd')\n")
+    Path("cluster.yaml").write_text("{name: first, managers: 1}")
+    Path("test_first.py").write_text(f"def test_it(swarm):\n    swarm['manager-1'].{'fail' if setting == 'engine' else 'succeed'}('pgrep -x swarmd')\n")
     assert sh("lab try compose.yaml --workers 0").startswith(f"Times are those of {subject}")
     pytest_run = f"{sys.executable} -m pytest -q -p pytest_swarmlab.plugin --swarmlab cluster.yaml --swarmlab-spares 0"
     assert sh(pytest_run).startswith(f"swarmlab: times are those of {subject}")

@@ -102,24 +102,33 @@ def test_mistakes_are_found_before_any_machine_is_created() -> None:
 
 def test_pytest_runs_the_steps_or_says_that_it_does_not() -> None:
     Path("compose.yaml").write_text("{name: shop, services: {web: {image: whoami}}}")
-    Path("lab.yaml").write_text("{name: steps, strict: true, managers: 1, steps: [{deploy: compose.yaml}]}")
+    Path("lab.yaml").write_text("{name: steps, managers: 1, steps: [{deploy: compose.yaml}]}")
     Path("test_web.py").write_text("def test_web(swarm): swarm['manager-1'].succeed('docker service inspect shop_web')\n")
     pytest_run = f"{sys.executable} -m pytest -p pytest_swarmlab.plugin --swarmlab lab.yaml --swarmlab-spares 0"
     assert "skipped the 1 steps" in sh(f"{pytest_run} --collect-only")
     assert "skipped the" not in sh(f"{pytest_run} --swarmlab-steps")
 
 
-def test_pytest_names_what_a_forgiving_swarm_has_done_for_it() -> None:
-    Path("lab.yaml").write_text("{name: forgiving, managers: 1}")
-    Path("test_name.py").write_text("""def test_name(swarm):
-    swarm["manager-1"].succeed("docker network create --driver overlay --attachable shop")
-    swarm["manager-1"].succeed("docker service create --detach --name api --network shop --replicas 0 whoami")
-    swarm["manager-1"].succeed("docker run --network shop busybox sh -c 'sleep 2; nslookup -type=a api.'")
-""")
-    pytest_run = f"{sys.executable} -m pytest -p pytest_swarmlab.plugin --swarmlab lab.yaml --swarmlab-spares 0"
-    assert "  - the name of a service without a ready task was resolved" in sh(pytest_run)
-    report = sh(f"{pytest_run} --swarmlab-faithful", status=1)
-    assert "NXDOMAIN" in report
+def test_a_service_with_a_build_runs_neither_a_stand_in_nor_an_older_build(shared: Swarm) -> None:
+    Path("compose.yaml").write_text("{name: own, services: {web: {image: nginx, build: .}}}")
+    for word in ("first", "second"):
+        Path("Dockerfile").write_text(f"FROM busybox\nSTOPSIGNAL KILL\nCMD echo {word}; sleep 1d\n")
+        shared.deploy("compose.yaml")
+        assert word in shared.logs("own_web")
+    sh("docker image rm nginx")
+    Path("Dockerfile").write_text("FROM busybox\nRUN echo broken; false\n")
+    refusal = sh("lab try --workers 0 compose.yaml", status=2)
+    assert "cannot build nginx" in refusal
+    assert "creating" not in refusal
+    assert "no Docker or Podman" in sh("LAB_IMAGE_ENGINE=tcp://127.0.0.1:9 lab try --workers 0 compose.yaml", status=2)
+
+
+def test_the_last_line_deploys_the_same_stack_in_production(shared: Swarm) -> None:
+    Path(".env").write_text("WORD=example")
+    Path("compose.yaml").write_text("{name: env, services: {db: {image: busybox, init: true, command: sleep 1d, hostname: '${WORD}'}}}")
+    command = sh("lab try --workers 0 compose.yaml").splitlines()[-1]
+    sh(f"eval $(lab env --instance {shared.instance} {shared.file}); {command}")
+    assert '"Hostname": "example"' in shared["manager-1"].succeed("docker service inspect env_db")
 
 
 def test_a_command_of_lab_ssh_reads_standard_input(shared: Swarm) -> None:

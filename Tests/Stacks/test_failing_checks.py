@@ -128,7 +128,7 @@ def test_checks_of_lab_files_fail(tmp_path: Path) -> None:
         {"on": "manager-1", "run": "yes"},
     ]
     file = tmp_path / "lab.yaml"
-    file.write_text(json.dumps({"name": "checks", "strict": True, "managers": 1, "steps": steps}))
+    file.write_text(json.dumps({"name": "checks", "managers": 1, "steps": steps}))
     done = subprocess.run(["lab", "run", "--continue", str(file)], capture_output=True, text=True, timeout=600, check=False)
     verdicts = [line.split()[0] for line in done.stdout.splitlines() if line.startswith(("ok ", "FAIL ", "ERROR "))]
     assert verdicts == ["ok", "ok"] + ["FAIL"] * (len(steps) - 2), done.stdout + done.stderr

@@ -9,7 +9,7 @@ from harness import sh
 
 BENCH = "scripts/bench/survival"
 FILES = {
-    "scripts/in-testbed": 'exec "$@"',
+    "scripts/environments/in-testbed": 'exec "$@"',
     "bin/lab": 'for word; do case $word in --orchestrator=*) echo "${word#*=}" >>runs; cat "${word#*=}.json" ;; esac; done',
     "bin/swarmd": "",
     "Tests/Survival/shop/compose.yaml": "",

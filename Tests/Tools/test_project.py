@@ -11,16 +11,6 @@ from runner.table import Table
 
 ROOT = Path(__file__).resolve().parents[2]
 
-# The targets of released states, which scripts of users may call.
-RELEASED = """
-bench-class bench-classic bench-lab bench-leaks bench-machine bench-mesh bench-scale bench-scheduler bench-servers bench-services
-bench-store bench-swarm bench-testing build clean differences differences-vm format help images install lab labs libvirt lint
-lint-generated lint-sources package page reference robustness setup setup-package setup-tests simulate sudo swarmd test test-all test-bed
-test-build test-clients test-compile test-component test-computer test-computer-disk test-course test-differences test-host test-hosts
-test-lab test-lab-faults test-network test-node test-node-faults test-node-services test-node-swarm test-package test-packages test-page
-test-pytest test-servers test-servers-long test-survival test-survival-long test-unit test-upgrade test-vm
-"""
-
 
 @pytest.fixture(autouse=True)
 def in_the_checkout(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -63,12 +53,6 @@ def test_the_table_of_folders_is_up_to_date() -> None:
     assert [file for file in tracked("Sources", "images", "labs", "page") if not table.covering(str(file))] == []
     reachable = {name for names in table.folders.values() for name in names}
     assert [name for name, tier in table.tiers.items() if tier.always is not True and name not in reachable] == []
-
-
-def test_released_targets_remain() -> None:
-    for target in RELEASED.split():
-        # Make accepts phony targets that have no rule.
-        assert "Nothing to be done" not in sh(f"LC_ALL=C make --dry-run {target}")
 
 
 def test_the_help_fits_on_a_screen() -> None:

@@ -1,5 +1,3 @@
 name: examples
-strict: true
-faithful: true
 managers: 1
 workers: 1

@@ -1,4 +1,4 @@
-"""Shared by the swarm benchmarks: access to the machines of scripts/nodes-bed, timing, and the table of results."""
+"""Shared by the swarm benchmarks: access to the machines of scripts/environments/nodes-bed, timing, and the table of results."""
 
 import http.client
 import json
@@ -116,9 +116,7 @@ def choices(program):
     runs = int(words[1]) if words[:1] == ["--runs"] else 5
     if os.environ.get("SWARMLAB_BED") != "1":
         raise SystemExit(f"{program}: needs a test environment: make {program}")
-    named = words[2 if words[:1] == ["--runs"] else 0:] or ["engine", "swarmd"]
-    # The former name.
-    return runs, ["engine" if name == "stock" else name for name in named]
+    return runs, words[2 if words[:1] == ["--runs"] else 0:] or ["engine", "swarmd"]
 
 
 def compare(program, measure):

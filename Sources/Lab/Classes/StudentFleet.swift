@@ -42,7 +42,7 @@ struct StudentFleet: Fleet {
     func check(_ orchestrator: Orchestrator) throws { try fleet.check(orchestrator) }
     func shouldBeLight() async -> Bool { await fleet.shouldBeLight() }
     func withOtherSwarmd(among names: [String]) async -> [String] { await fleet.withOtherSwarmd(among: names) }
-    func updateSwarmd(_ name: String) async throws { try await fleet.updateSwarmd(name) }
+    func updateSwarmd(_ names: [String]) async throws { try await fleet.updateSwarmd(names) }
     func changeEngine(of name: String, to engine: EngineSource) async throws -> String {
         try await fleet.changeEngine(of: name, to: engine)
     }

@@ -138,7 +138,7 @@ struct LabCommand: AsyncParsableCommand {
             CommandGroup(
                 name: "Testing",
                 subcommands: [
-                    Try.self, Run.self, Reset.self, Deploy.self, Wait.self, Load.self, WriteEvidence.self, ListDifferences.self,
+                    Try.self, Run.self, Reset.self, Deploy.self, Wait.self, Load.self, WriteEvidence.self,
                 ]),
             CommandGroup(
                 name: "Lifecycle",

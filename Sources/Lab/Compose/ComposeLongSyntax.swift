@@ -35,9 +35,22 @@ struct ComposeLongSyntax {
         service.update("extends") { $0.string == nil ? $0 : .mapping(["service": $0]) }
         service.update("extends.file", absolute)
         service.update("extra_hosts", Self.hosts)
+        service.update("build", build)
         service.update("volumes.*", Self.mount)
         service.update("volumes.*") { $0["type"]?.string == "bind" ? marking("source", of: $0) : $0 }
         return service
+    }
+
+    private func build(_ value: ComposeValue) -> ComposeValue {
+        var build = value.string == nil ? value : .mapping(["context": value])
+        guard case .mapping = build else { return value }
+        for key in ["args", "labels", "additional_contexts"] { build.update(key, Self.assignments) }
+        build.update("extra_hosts", Self.hosts)
+        for pattern in ["context", "additional_contexts.*"] {
+            // A URL, or a name such as `service:base`, is no path.
+            build.update(pattern) { $0.string?.contains(#/^(git@|[a-z-]+:)/#) == true ? $0 : absolute($0) }
+        }
+        return build
     }
 
     private func absolute(_ path: ComposeValue) -> ComposeValue { path.string.map { .text(folder.resolving($0).path) } ?? path }

@@ -89,6 +89,10 @@ struct ComposeProject {
                 let entries = ["env_file", "label_file", "volumes"].flatMap { service[$0]?.items ?? [] }
                 let paths = entries.compactMap { ($0["path"] ?? $0[ComposeLongSyntax.localSource])?.string }
                 sources.formUnion(paths.map { URL(filePath: $0) })
+                var service = service
+                if service["build"] != nil, service["build", "context"] == nil {
+                    service["build", "context"] = .text(folder.path)
+                }
                 services[name] = isEnabled(service, name) ? try Self.withEnvironment(service, name, variables.values) : nil
             }
             all["services"] = .mapping(services)

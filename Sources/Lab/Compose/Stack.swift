@@ -11,7 +11,11 @@ public struct Stack: Sendable {
     package private(set) var mounts: [URL] = []
     /// The contents of configs and secrets, by the names of their files beside the stack file.
     package private(set) var attachments: [String: Data] = [:]
-    package private(set) var original: Original
+    package var original: Original
+    /// The images that have yet to be built, by their names.
+    package var builds: [String: ServiceBuild] = [:]
+    /// True if the files describe a build.
+    private(set) var hasBuilds = false
     /// The key `version`, which `docker stack deploy` wants to be the same in all files.
     package let version: String?
     /// The extension `x-swarmlab`.
@@ -23,6 +27,9 @@ public struct Stack: Sendable {
     package let variables: [String: String]
     /// The paths on this computer of those ``attachments`` that are files.
     private var attachmentPaths: [String: String] = [:]
+
+    /// Those that stand for external secrets and configs.
+    private var suppliedFiles: Set<String> = []
 
     /// The major version of the `docker` client that deploys the stack.
     package var clientVersion = 26
@@ -45,10 +52,13 @@ public struct Stack: Sendable {
 
     /// The files as `docker stack deploy` would get them without a conversion.
     package struct Original: Sendable {
+        let files: [URL]
         package let texts: [String]
         /// The variables of the shell to which they refer.
         package let variables: [String: String]
-        /// Reasons for a refusal that the client does not see by itself.
+        /// Those that only `.env` has, which that command does not read.
+        let variablesOfFile: [String]
+        /// The reasons for a refusal.
         package var obstacles: [String] = []
     }
 
@@ -71,7 +81,9 @@ public struct Stack: Sendable {
         self.name = name ?? (words.isEmpty ? "stack" : words.joined(separator: "-"))
         let texts = try files.map(ComposeFile.text)
         let used = Set(texts.flatMap { $0.matches(of: #/\$\{?([A-Za-z_][A-Za-z0-9_]*)/#).map { String($0.1) } })
-        original = Original(texts: texts, variables: environment.filter { used.contains($0.key) })
+        original = Original(
+            files: files, texts: texts, variables: environment.filter { used.contains($0.key) },
+            variablesOfFile: used.filter { environment[$0] == nil && project.variables[$0] != nil }.sorted())
         conversionRemarks = project.remarks.sorted()
         projectSources = project.sources
         variables = project.variables
@@ -107,7 +119,19 @@ public struct Stack: Sendable {
         root.update("services.*.image") { $0.string.flatMap { references[$0] }.map(ComposeValue.text) ?? $0 }
     }
 
-    /// The files and folders of this computer that the stack is made of. An optional one may not exist.
+    /// The stack with other names for its builds, so that they do not replace those of a later release.
+    package var withBuildsApart: Stack {
+        var stack = self
+        let names = builds.keys.map { ($0, $0 + ($0.split(separator: "/").last?.contains(":") == true ? "-former" : ":former")) }
+        stack.builds = Dictionary(uniqueKeysWithValues: names.compactMap { old, new in builds[old].map { (new, $0) } })
+        stack.replaceImages(with: Dictionary(uniqueKeysWithValues: names))
+        return stack
+    }
+
+    /// True if a config or secret has its content in the Compose file or in a variable.
+    var hasInlineContent: Bool { attachments.keys.contains { attachmentPaths[$0] == nil && !suppliedFiles.contains($0) } }
+
+    /// The files and folders of this computer that the stack is made of, except for its builds. An optional one may not exist.
     package var sources: [URL] {
         projectSources.union(mounts + attachmentPaths.values.map { URL(filePath: $0) }).sorted { $0.path < $1.path }
     }
@@ -137,6 +161,7 @@ public struct Stack: Sendable {
     package mutating func supply(_ data: ExternalData, with content: Data) {
         let file = "\(data.kind.section)-\(attachments.count)"
         attachments[file] = content
+        suppliedFiles.insert(file)
         root[data.kind.section, data.key] = .mapping(["name": .text(data.name), "file": .text(file)])
     }
 
@@ -182,6 +207,10 @@ public struct Stack: Sendable {
             }
             service["image"] = .text("\(project)-\(name)")
             original.obstacles.append("\(name) has no \"image\"")
+        }
+        if let build = service["build"], let image = service["image"]?.string {
+            builds[image] = try ServiceBuild(build, of: name, variables: variables, secrets: root["secrets"])
+            hasBuilds = true
         }
         let converted = StackService(service)
         if converted.repeatsPort { original.obstacles.append("\(name) publishes a port twice") }

@@ -65,7 +65,10 @@ public struct RemoteLab: Sendable {
     ///   - reads: those that may name files of this computer.
     ///   - needed: the files that these name in turn, and others that no argument names.
     ///   - writes: the files and folders to fetch afterwards.
-    public func prepare(_ words: [String], reads: [String], needed: [URL], writes: [String]) async throws -> Call {
+    ///   - variables: those that the command gets besides its settings; nil unsets one. They may be secret.
+    public func prepare(
+        _ words: [String], reads: [String], needed: [URL], writes: [String], variables: [String: String?] = [:]
+    ) async throws -> Call {
         // The paths there, by those here.
         var paths: [String: String] = [:]
         let present = reads.filter { !$0.isEmpty && FileManager.default.fileExists(atPath: url($0).path) }
@@ -99,6 +102,10 @@ public struct RemoteLab: Sendable {
         try await send(folder)
         let values = Self.variables.compactMap { name in environment[name].map { "\(name)=\($0)" } }
         let (id, results) = (".\(UUID().uuidString)", writes.compactMap(pathInFolder).map { "./\($0)" })
+        if !variables.isEmpty {
+            let lines = variables.map { name, value in value.map { "export \(name)=\(ShellWord.quote($0))" } ?? "unset \(name)" }
+            _ = try await connection.run(Self.script(["variables", id]), input: Data(lines.joined(separator: "\n").utf8))
+        }
         let script = Self.script(
             ["run", folder.copyName, id, results.isEmpty ? "no" : "yes", "env", "LAB_HOST=localhost"] + values + ["lab"]
                 + arguments)

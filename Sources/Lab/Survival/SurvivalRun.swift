@@ -38,7 +38,7 @@ package struct SurvivalRun: Sendable {
         self.labs.events = { event in
             if case .note(let text) = event { labs.events(.note(secrets.masking(text))) } else { labs.events(event) }
         }
-        self.labs.orchestrator = labs.orchestrator ?? (labs.isLight && !LightMachines.canPublishWithEngine ? .swarmd : .engine)
+        self.labs.orchestrator = labs.orchestrator ?? .forTests(onLightMachines: labs.isLight)
     }
 
     /// Does the trials, and removes all machines afterwards, also if it is cancelled.
@@ -55,6 +55,10 @@ package struct SurvivalRun: Sendable {
         }
         for danger in Danger.all(in: stack) { labs.events(.note("Danger: \(danger.line(in: stack))")) }
         for note in options.supply.notes + options.storage.notes { labs.events(.note(note)) }
+        // Before any machine exists, and once for all swarms. They find the result in the cache.
+        for release in [stack] + [options.former?.stack].compactMap(\.self) {
+            _ = try await ImageBuild(events: labs.events).run(release)
+        }
         var all = labs
         all.instance = nil
         try await all.removeAbandoned(stack.name)
@@ -82,6 +86,7 @@ package struct SurvivalRun: Sendable {
                 stack: stack, files: files, layout: layout, survey: survey, plan: plan, topology: first[0].lab.topology,
                 options: options, started: start)
             report.allowed = labs.allowed
+            report.productionAdvice = await first[0].productionAdvice
             report.refusals = await Refusals(of: first[0].lab, since: start)
             try await withSwarms(1..<count) { others in
                 if !others.isEmpty { labs.events(.note("Creating \(others.count.counted("further swarm"))")) }

@@ -35,8 +35,6 @@ public struct CreateRequest: Sendable {
     /// Boots the machine instead of forking it from a template.
     public var startsCold = false
     public var orchestrator = Orchestrator.engine
-    /// Makes the swarms that this machine starts fail where Docker's fail. It concerns only swarmd.
-    public var isFaithful = false
     public var imageOrder = ImageOrder.publicFirst
     /// False creates the machine although a firewall blocks it.
     package var checksNetwork = true

@@ -120,13 +120,7 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
     /// nil means `engine`.
     public var orchestrator: Orchestrator?
     /// Digest of the swarmd disk; nil if the machine does not run swarmd.
-    public var swarmdDigest: String? {
-        get { swarmd }
-        set { (swarmd, injected) = (newValue, newValue) }
-    }
-    private var swarmd: String?
-    /// The digest under its first name, for earlier releases and for scripts that read `inspect`.
-    private var injected: String?
+    public var swarmdDigest: String?
     /// Digest of the ``SharedSwarmd`` below a container's own changes, such as a newer swarmd; nil if it shares none.
     package var sharedSwarmd: String?
     /// nil for machines that ask the image registry at its former port.
@@ -176,9 +170,8 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
         try read(.system, into: &system)
         try read(.template, into: &template)
         try read(.orchestrator, into: &orchestrator)
-        try read(.swarmd, into: &swarmd)
-        try read(.injected, into: &injected)
-        swarmdDigest = swarmd ?? injected
+        try read(.swarmdDigest, into: &swarmdDigest)
+        swarmdDigest = try swarmdDigest ?? StoredDriverKeys(from: decoder).swarmdDigest
         try read(.sharedSwarmd, into: &sharedSwarmd)
         try read(.imageOrder, into: &imageOrder)
         try read(.disks, into: &disks)
@@ -220,8 +213,7 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
         case system = "System"
         case template = "Template"
         case orchestrator = "Orchestrator"
-        case swarmd = "SwarmdDigest"
-        case injected = "Injected"
+        case swarmdDigest = "SwarmdDigest"
         case sharedSwarmd = "SharedSwarmd"
         case imageOrder = "ImageOrder"
         case disks = "ExtraDisks"

@@ -219,13 +219,16 @@ extension EngineClient {
     /// Initializes a new swarm.
     ///
     /// - Returns: the node's ID.
-    public func initializeSwarm(advertise: String, listen: String = "0.0.0.0:2377") async throws -> String {
+    public func initializeSwarm(advertise: String, listen: String = "0.0.0.0:2377", spec: SwarmSpec? = nil) async throws -> String
+    {
         struct Body: Encodable {
             var ListenAddr: String
             var AdvertiseAddr: String
+            var Spec: SwarmSpec?
         }
         return try await send(
-            .POST, "/swarm/init", body: Body(ListenAddr: listen, AdvertiseAddr: advertise), timeout: Self.membershipTimeout
+            .POST, "/swarm/init", body: Body(ListenAddr: listen, AdvertiseAddr: advertise, Spec: spec),
+            timeout: Self.membershipTimeout
         ).decode(String.self)
     }
 

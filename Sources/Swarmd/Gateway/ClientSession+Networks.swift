@@ -77,7 +77,7 @@ extension ClientSession {
             let owner: String? = if let container { await networks.service(of: container) } else { nil }
             let standalone = owner == nil ? container : nil
             let isActive = availability.hasPrefix("active")
-            if let standalone, isActive { try await networks.rejoin(standalone) { service.logger.notice("\($0)") } }
+            if let standalone, isActive { try await networks.rejoin(standalone) }
             let attached = try await checkStart(of: name, standalone, networks, isActive: isActive)
             if owner != nil || attached != nil {
                 let response = try await service.engine.forward(head, body: nil, within: .hours(24))

@@ -13,7 +13,18 @@ struct GatewayService: Sendable {
     let logger: Logger
     let limits: GatewayLimits
     let now: @Sendable () -> Timestamp
+    var activation: EngineActivation?
     let taskCache = TaskJSONCache()
+
+    /// Starts a stopped engine for a client, if its socket unit does that.
+    func startEngine() async {
+        guard await activation?.start() == true else { return }
+        await backend.engineChanged(isRunning: true)
+    }
+}
+
+extension Route {
+    fileprivate var isEngineChange: Bool { if case .engineChange = self { true } else { false } }
 }
 
 /// Serves one client connection until it closes.
@@ -43,7 +54,6 @@ struct ClientSession {
     private func serve() async throws {
         var engine: HTTPConnection?
         defer { engine?.close() }
-        var former: Route?
         while let head = try await client.readHead(within: service.limits.headTimeout) {
             let request = try RequestHead(head.readableBytesView)
             let target = try RequestTarget(request.target)
@@ -53,7 +63,7 @@ struct ClientSession {
                 continue
             }
             let route = target.map { Route(method: request.method, target: $0) } ?? .engine
-            defer { former = route }
+            if !route.isEngineChange { await service.startEngine() }
             switch route {
             case .swarm(.logs(let collection, let name)):
                 guard let target, try await sendLogs(of: collection, name, request, target) else { return }
@@ -62,7 +72,7 @@ struct ClientSession {
                 if await service.backend.availability() != "inactive" || TaskContainers.filtersTasks(target) { fallthrough }
                 guard try await forward(head, request, .engine, &engine) else { return }
             case .info, .predefinedNetwork, .inspectContainer, .swarm:
-                guard let target, try await serveSwarm(request, route, target, after: former) else { return }
+                guard let target, try await serveSwarm(request, route, target) else { return }
             case .events:
                 guard let target, try await forwardEvents(head, request, target) else { return }
             case .networks(let call):
@@ -168,10 +178,9 @@ struct ClientSession {
 
     // MARK: - Requests to the swarm
 
-    /// - Parameter former: The former request on this connection.
     /// - Returns: True if another request may follow on this connection.
     private func serveSwarm(
-        _ request: RequestHead, _ route: Route, _ target: RequestTarget, after former: Route?
+        _ request: RequestHead, _ route: Route, _ target: RequestTarget
     ) async throws -> Bool {
         guard let body = try await readBody(request) else {
             try await send(.error(APIError(413, "http: request body too large")), closing: true)
@@ -185,10 +194,8 @@ struct ClientSession {
             case .swarm(let call):
                 let lookup = NetworkLookup(backend: service.backend, engine: service.engine, prefix: "", isManager: true)
                 let body = route.hasServiceSpec ? await PredefinedNetwork.namingNetworks(in: body, lookup) : body
-                response = try await SwarmAPI(
-                    backend: service.backend, taskCache: service.taskCache, engineVersion: facts.maximumVersion
-                ).respond(
-                    to: call, target: target, fields: request.fields, body: body)
+                let api = SwarmAPI(backend: service.backend, taskCache: service.taskCache, engineVersion: facts.maximumVersion)
+                response = try await api.respond(to: call, target: target, fields: request.fields, body: body)
             case .predefinedNetwork(let name):
                 _ = try await service.backend.control()
                 response = try await PredefinedNetwork.inspect(name, target, service.engine)
@@ -197,7 +204,6 @@ struct ClientSession {
             case .inspectContainer:
                 response = try await TaskContainers.inspect(request.target, service.engine, service.networkIDs, service.backend)
             case .diskUsage: response = try await TaskContainers.diskUsage(request.target, service.engine, service.networkIDs)
-            case .info where former == .swarm(.listNodes): response = try await informationForNodeList(request)
             default: response = try await information(request)
             }
         } catch is CancellationError {
@@ -247,22 +253,12 @@ struct ClientSession {
         return keepsAlive && request.keepsAlive
     }
 
-    private func information(_ request: RequestHead, within timeout: TimeAmount = .seconds(30)) async throws -> Response {
+    private func information(_ request: RequestHead) async throws -> Response {
         async let swarm = service.backend.information()
-        let engine = try await service.engine.get(request.target, within: timeout)
+        let engine = try await service.engine.get(request.target)
         await service.identity.update(server: engine.headers.first(name: "server"))
         guard engine.status == 200 else { return .json(engine.body, status: engine.status) }
         return try InfoPatch.merge(engine.body, with: await swarm)
-    }
-
-    /// Answers the second request of `docker node ls`, which only looks for this node's ID. A manager without its engine answers, too, so
-    /// that the list shows which node has failed. Other clients check with `GET /info` whether the engine works.
-    private func informationForNodeList(_ request: RequestHead) async throws -> Response {
-        do {
-            return try await information(request, within: .seconds(10))
-        } catch let error as APIError where error.status == Engine.unreachable.status {
-            return try .json(["Swarm": await service.backend.information()])
-        }
     }
 
     /// - Returns: Nil if the body is too large.

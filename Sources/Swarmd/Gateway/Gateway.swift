@@ -51,7 +51,10 @@ public struct Gateway: Sendable {
         let service = GatewayService(
             engine: engine, identity: EngineIdentity(engine), networkIDs: NetworkIDs(engine), backend: backend,
             events: SwarmEventHub(backend), logger: logger,
-            limits: limits, now: { .init(nanoseconds: Int64(Date.now.timeIntervalSince1970 * 1000) * 1_000_000) })
+            limits: limits, now: { .init(nanoseconds: Int64(Date.now.timeIntervalSince1970 * 1000) * 1_000_000) },
+            activation: configuration.activationSocket.map {
+                EngineActivation(socket: $0, link: configuration.engineSocket, group: group)
+            })
         let (connections, accepted) = AsyncStream<Listener.Accepted>.makeStream()
         let local = try await Listener.unix(path: configuration.dockerSocket, group: group, accepted: accepted)
         var listeners = [local]

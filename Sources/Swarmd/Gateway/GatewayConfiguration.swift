@@ -6,12 +6,15 @@ public struct GatewayConfiguration: Sendable {
     /// Path of the unix socket for clients, for example `/var/run/docker.sock`. A stale one is replaced.
     public var dockerSocket: String
     public var engineSocket: String
+    /// The socket that starts the engine, if `engineSocket` is a link to it: see `EngineActivation`.
+    public var activationSocket: String?
     /// Address for remote clients; nil for local clients only.
     public var endpoint: TLSEndpoint?
 
-    public init(dockerSocket: String, engineSocket: String, endpoint: TLSEndpoint? = nil) {
+    public init(dockerSocket: String, engineSocket: String, activationSocket: String? = nil, endpoint: TLSEndpoint? = nil) {
         self.dockerSocket = dockerSocket
         self.engineSocket = engineSocket
+        self.activationSocket = activationSocket
         self.endpoint = endpoint
     }
 }

@@ -51,7 +51,7 @@ public struct Manager: Sendable {
         objects = ClusterStore(store)
         certificates = CertificateService(objects: objects, now: now)
         view = ClusterView(store, logger: logger)
-        control = Control(objects, members: members, view: view, hostNetworks: hostNetworks, now: now) { logger.notice("\($0)") }
+        control = Control(objects, members: members, view: view, hostNetworks: hostNetworks, now: now)
         let warnings = NodeWarnings(logger)
         let authorization = Authorization(objects: objects, view: view, warnings: warnings)
         server = try ManagementServer(

@@ -18,10 +18,6 @@ public struct Cluster: Codable, Sendable, Equatable {
     public var defaultAddressPool: [String]
     public var subnetSize: UInt32
     public var dataPathPort: UInt32
-    /// True if the swarm fails where Docker's Swarm mode fails, without any `Kindness`. It never changes.
-    public var isFaithful: Bool?
-    /// True if a user has set the heartbeat period. The spec does not tell if that was the default value.
-    public var hasHeartbeatPeriod: Bool?
 
     /// A PEM certificate and its key.
     public struct KeyPair: Codable, Sendable, Equatable {
@@ -71,22 +67,13 @@ public struct Cluster: Codable, Sendable, Equatable {
     public var trustedRoots: String { root.pair.certificate + (nextRoot?.pair.certificate ?? "") }
 }
 
-/// The swarm's settings that replace swarmd's own timeouts.
-extension Cluster {
-    private static let defaults = SwarmSpec().withDefaults
+/// The timers of a swarm.
+extension SwarmSpec {
+    /// The interval between the heartbeats of a node.
+    public var heartbeatPeriod: Duration { .nanoseconds(withDefaults.dispatcher?.heartbeatPeriod ?? 0) }
 
-    /// Docker's interval between the heartbeats of a node; nil if swarmd's own timeouts decide when a node is down.
-    public var heartbeatPeriod: Duration? {
-        guard let period = spec.dispatcher?.heartbeatPeriod else { return nil }
-        let isSet = hasHeartbeatPeriod == true || period != Self.defaults.dispatcher?.heartbeatPeriod
-        return isSet || isFaithful == true ? .nanoseconds(period) : nil
-    }
-
-    /// Docker's election timeout, whose ticks are seconds; nil for swarmd's own.
-    public var electionSeconds: UInt32? {
-        guard let ticks = spec.raft?.electionTick else { return nil }
-        return ticks != Self.defaults.raft?.electionTick || isFaithful == true ? UInt32(clamping: ticks) : nil
-    }
+    /// The election timeout. Docker's ticks are seconds.
+    public var electionSeconds: UInt32 { UInt32(clamping: withDefaults.raft?.electionTick ?? 0) }
 }
 
 /// A removed node. Managers refuse its certificate until that expires.

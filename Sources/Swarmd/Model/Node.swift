@@ -26,8 +26,6 @@ public struct Node: Codable, Sendable, Equatable {
     public var dataPathAddress: String?
     /// The node's WireGuard public key, base64, or nil if it has none. It changes when the host reboots.
     public var tunnelKey: String?
-    /// The newest version of a swarm that the node supports; nil until it reports one. See `SwarmVersion`.
-    public var newestVersion: UInt32?
     /// The current role. It lags behind `spec.role` during a promotion or demotion.
     public var role: NodeRole
     /// Nil if the node does not run an etcd member.

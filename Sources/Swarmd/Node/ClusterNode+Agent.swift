@@ -19,16 +19,35 @@ extension ClusterNode: AgentHost {
         return membership.ownManager?.description ?? manager
     }
 
-    public func sessionChanged(error: String?) async { state.updateNode { $0.isConnected = error == nil } }
+    public func sessionChanged(error: String?) async {
+        state.updateNode { node in
+            node.isConnected = error == nil
+            guard error == nil else { return }
+            node.refusal = nil
+            node.firstSession = node.firstSession ?? .now
+            if node.silentLeader == node.runningManager?.manager.view.current?.leader?.nodeID { node.silentLeader = nil }
+        }
+    }
+
+    public func refused(_ reason: String) async {
+        let text = reason.contains("swarmd") ? UnsupportedVersion.otherRelease.description : reason
+        guard text != state.node?.refusal else { return }
+        logger.error("the leader refuses this node: \(text)")
+        state.updateNode { $0.refusal = text }
+    }
 
     public func leaderFellSilent(at address: String) async {
         guard let node = state.node, let id = node.record.membership.managers.first(where: { $0.value == address })?.key else {
             return
         }
+        state.updateNode { $0.silentLeader = id }
         await node.agent.worker.avoid(silentLeader: id)
     }
 
-    public func leaderIsBack() async { await state.node?.agent.worker.forgetSilentLeader() }
+    public func leaderIsBack() async {
+        state.updateNode { $0.silentLeader = nil }
+        await state.node?.agent.worker.forgetSilentLeader()
+    }
 
     public func removed() async {
         guard case .active(let node) = state else { return }
@@ -36,10 +55,10 @@ extension ClusterNode: AgentHost {
         state = .removed(node)
     }
 
-    /// Asks the leader to wait for this node during an upgrade or a restart. Before another stop, a faithful swarm takes the node's tasks out of load
-    /// balancing, as Docker's nodes do when they leave the gossip.
+    /// Asks the leader to wait for this node during an upgrade or a restart. Before another stop, the leader takes the node's
+    /// tasks out of load balancing, as Docker's nodes do when they leave the gossip.
     public func announceStop(isUpgrade: Bool) async {
-        guard state.hasSession, isUpgrade || state.isFaithful else { return }
+        guard state.hasSession else { return }
         if isUpgrade { await handOverLeadership() }
         do {
             try await makeAgent().announceStop(isUpgrade: isUpgrade)
@@ -76,10 +95,9 @@ extension ClusterNode: AgentHost {
     func makeAgent(_ worker: Worker? = nil) -> Agent { Agent(self, worker: worker, group: group, logger: logger) }
 
     /// - Parameter nodeID: empty if the certificate is sealed or lost. Such a worker can still remove the swarm's containers.
-    func makeWorker(nodeID: String, tunnelKey: TunnelKey?, isFaithful: Bool = false) -> Worker {
-        var configuration = Worker.Configuration(
+    func makeWorker(nodeID: String, tunnelKey: TunnelKey?) -> Worker {
+        let configuration = Worker.Configuration(
             nodeID: nodeID, engineSocket: engineSocket, stateDirectory: files.tasks, runDirectory: files.taskFiles)
-        configuration.isFaithful = isFaithful
         let networks = makeDataPlane(nodeID: nodeID, tunnelKey: tunnelKey)
         return Worker(configuration, networks: networks, group: group, logger: logger, now: environment.now) {
             await self.lastDescription()

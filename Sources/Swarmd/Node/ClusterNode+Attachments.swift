@@ -69,7 +69,6 @@ extension ClusterNode {
 
     public func requireLeader(toJoin network: String) async throws {
         guard !state.hasSession else { return }
-        guard state.isFaithful else { return logger.notice("\(Kindness.containerWithoutLeader)") }
         if case .locked = state { throw APIError(500, "invalid cluster node while attaching to network") }
         guard try await hasSession(within: .seconds(20)) else {
             throw APIError(500, "Could not attach to network \(network): context deadline exceeded")

@@ -12,8 +12,6 @@ extension ClusterNode: SwarmBackend {
         return "active/\(node.record.role)"
     }
 
-    public func isFaithful() async -> Bool { state.isFaithful }
-
     public func information() async -> SwarmInfo {
         var info = SwarmInfo(localNodeState: state.name)
         info.error = state.error
@@ -28,6 +26,7 @@ extension ClusterNode: SwarmBackend {
         guard case .active(let node) = state else { return info }
         if case .unsupported(let error) = node.manager { info.error = "\(error)" }
         if let reason = node.roleError { info.error = "the node cannot change its role yet: \(reason)" }
+        if let refusal = node.refusal { info.error = refusal }
         if let incompatibility { info.error = incompatibility }
         let life = node.record.credentials.identity.peer.validity
         if let problem = life.problem(of: "the certificate of this node", at: Date()) {
@@ -37,9 +36,9 @@ extension ClusterNode: SwarmBackend {
         guard node.record.role == .manager, let manager = try? await runningManager(within: .seconds(3)) else { return info }
         // A read of the store, not of the manager's copy, shows whether there is a quorum.
         guard let cluster = try? await manager.control.swarm(within: .seconds(3)), let copy = manager.view.current else {
-            info.error = APIError.noLeader.message
+            info.error = await (fullDisk ?? APIError.noLeader).message
             // Docker's manager still calls itself one.
-            info.controlAvailable = state.isFaithful
+            info.controlAvailable = true
             return info
         }
         info.controlAvailable = true
@@ -180,9 +179,9 @@ extension ClusterNode: SwarmBackend {
         }
     }
 
-    /// The networks that a manager of a faithful swarm shows even if they were removed.
+    /// The networks that a manager shows even if they were removed.
     private var occupiedNetworks: [NetworkResource] {
-        get async { state.isFaithful ? await state.node?.agent.worker.occupiedNetworks ?? [] : [] }
+        get async { await state.node?.agent.worker.occupiedNetworks ?? [] }
     }
 
     /// The worker of a node without a manager. It knows the networks that the node takes part in.

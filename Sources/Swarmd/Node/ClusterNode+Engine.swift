@@ -1,33 +1,24 @@
 import DockerAPI
 import SwarmAgent
-import SwarmModel
 import SwarmSupport
 
 /// Stops and starts of the engine.
 ///
-/// Docker's Swarm mode is a part of the engine: it stops with the engine, and reads its files again at each start. A node of a
-/// faithful swarm follows it. A node of any other swarm keeps running, unless its files were deleted or replaced.
+/// Docker's Swarm mode is a part of the engine: it stops with the engine, and reads its files again at each start. The node follows it.
 extension ClusterNode {
     public func engineChanged(isRunning: Bool) async {
-        if await needsStop(isEngineGone: !isRunning) {
-            await stopWithEngine()
-        } else if !isRunning, let node = state.node, node.runningManager != nil, node.record.membership.managers.count > 1 {
-            logger.notice("\(Kindness.managerWithoutEngine)")
-        }
-        guard isRunning else { return }
-        await resumeAfterEngine()
-        if state.node != nil, !state.isFaithful { logLiveRestore() }
+        if await needsStop(isEngineGone: !isRunning) { await stopWithEngine() }
+        if isRunning { await resumeAfterEngine() }
     }
 
     /// Reacts to the end of the engine's events, which comes before the engine stops its containers.
     func engineEnded() {
-        guard state.isFaithful else { return lockAfterEngine() }
         // Not a child of the calling task, which ends with the node.
         Task(executorPreference: Task.executor) { await self.stopWithEngine() }
     }
 
     func needsStop(isEngineGone: Bool) async -> Bool {
-        if isEngineGone, state.isFaithful { return true }
+        if isEngineGone, state.membership != nil { return true }
         return await directory?.isReplaced == true
     }
 
@@ -44,15 +35,7 @@ extension ClusterNode {
 
     /// - Throws: Docker's refusal if the engine's options do not permit a swarm.
     func requireCompatibleEngine() throws {
-        let options = EngineOptions.ofThisHost()
-        guard let reason = options.incompatibility(inFaithfulSwarm: EngineOptions.asksForFaithfulSwarm) else {
-            return logLiveRestore()
-        }
-        throw APIError(500, reason)
-    }
-
-    private func logLiveRestore() {
-        if EngineOptions.ofThisHost().hasLiveRestore { logger.notice("\(Kindness.liveRestore)") }
+        if let reason = EngineOptions.ofThisHost().incompatibility { throw APIError(500, reason) }
     }
 
     private func enterStoppedState() async {

@@ -19,9 +19,8 @@ extension ClusterNode {
     ///
     /// - Returns: the new membership; nil if the address is unchanged, or if this node has to keep its former one.
     func saveAddressChange(of membership: Membership) throws -> Membership? {
-        let moved = membership.moved(to: .current())
-        let failsWithDocker = moved.map { membership.keepsFormerAddress(after: $0, atEngineStart: addressesAtStart) } ?? false
-        let isLost = failsWithDocker && membership.isFaithful == true
+        let moved = membership.isOnlyManager ? nil : membership.moved(to: .current())
+        let isLost = moved.map { membership.keepsFormerAddress(after: $0, atEngineStart: addressesAtStart) } ?? false
         if isLost, !hasLostAddress {
             logger.error(
                 membership.hasStore
@@ -31,7 +30,6 @@ extension ClusterNode {
         }
         hasLostAddress = isLost
         guard let moved, !isLost else { return nil }
-        if failsWithDocker { logger.notice("\(membership.hasStore ? Kindness.managerWithNewAddress : .workerWithNewAddress)") }
         try files.save(moved)
         logger.notice(
             "this node has a new address",
@@ -59,7 +57,6 @@ extension ClusterNode {
     func followGossipPort() async {
         var probe = GossipProbe(group: group)
         while hasOverlayNetworks, !Task.isCancelled {
-            // Only the leader tells a new node whether the swarm is faithful.
             guard state.hasSession, let desired = state.node?.desired else {
                 try? await Task.sleep(for: .seconds(1))
                 continue
@@ -76,7 +73,6 @@ extension ClusterNode {
         state.updateNode { $0.isGossipBlocked = isBlocked }
         report()
         guard isBlocked else { return logger.notice("this node no longer lacks port 7946") }
-        guard state.isFaithful else { return logger.notice("\(Kindness.closedGossipPort)") }
         logger.warning(
             "this node's containers are cut off from other nodes, because it reaches no manager on port 7946: open it for TCP and UDP"
         )

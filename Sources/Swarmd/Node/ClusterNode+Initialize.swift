@@ -23,15 +23,15 @@ extension ClusterNode {
             request.advertiseAddress ?? "", listen: listen, else: EngineOptions.ofThisHost().defaultAdvertiseAddress)
         let dataPath = try addresses.dataPath(request.dataPathAddress ?? "", advertise: advertise)
         let availability = try Availability(requested: request.availability)
-        let plan = try SwarmPlan(request, isFaithful: EngineOptions.asksForFaithfulSwarm, now: now())
+        let plan = try SwarmPlan(request, now: now())
         let identity = try plan.identity(now: Date())
         let record = NodeRecord(
             credentials: NodeCredentials(identity: identity, roots: try TrustRoots(plan.root)),
             membership: Membership(
                 listenAddress: listen.description, advertiseAddress: advertise.description, dataPathAddress: dataPath,
                 managers: [identity.nodeID: advertise.description], hasStore: true,
-                interface: addresses.interface(of: advertise.host), isFaithful: plan.cluster.isFaithful,
-                electionSeconds: plan.cluster.electionSeconds, hasFixedAddress: true),
+                interface: addresses.interface(of: advertise.host),
+                electionSeconds: plan.cluster.spec.electionSeconds, hasFixedAddress: true),
             unlockKey: try plan.cluster.unlockKey.map { try UnlockKey(parsing: $0) })
         let keys = ManagerKeys(
             dataKeys: DataKeys(DataKey()),
@@ -90,7 +90,10 @@ extension ClusterNode {
         let plan = try SwarmPlan(request, now: time).cluster
         let availability = try request.availability.flatMap { $0.isEmpty ? nil : try Availability(requested: $0) }
         var record = node.record
-        record.membership = try record.membership.changed(by: request, on: .current())
+        // Docker chooses the address anew.
+        let moved = record.membership.moved(to: .current()) ?? record.membership
+        record.membership = try moved.changed(by: request, on: .current())
+        hasLostAddress = false
         guard var parts = try managerParts(of: record) else { throw notManager }
         parts.isAlone = true
         record.membership.managers = [id: parts.advertise.description]

@@ -237,7 +237,7 @@ extension ClusterNode {
             $0.token = token.text
             $0.availability = availability.rawValue
             $0.dataPath = dataPath
-            $0.versions = SupportedVersions.ofThisRelease.wire
+            $0.versions = .current
         }
         let response = try await ManagerConnection.with(
             address, tls: try ClientTLS.joining(key, roots: roots), timeout: .seconds(10), group: group

@@ -1,6 +1,5 @@
 import DockerAPI
 import SwarmManager
-import SwarmModel
 
 extension ClusterNode {
     /// - Throws: the refusal if the node leaves only by force, or is in no swarm.
@@ -27,8 +26,8 @@ extension ClusterNode {
             attempt.task.cancel()
             _ = await attempt.task.result
         }
-        // A join may have succeeded just before it was cancelled.
-        if case .active(let node) = state { await announceLeave(of: node) }
+        // Docker's nodes do not announce it: they are down once their heartbeats are overdue.
+        if case .active = state { await releaseAllAddresses() }
         await stopNode()
         let worker =
             state.node?.agent.worker
@@ -41,34 +40,6 @@ extension ClusterNode {
             throw error
         }
         (state, hasLostAddress) = (.inactive, false)
-    }
-
-    /// Tells the managers, if they can be reached. Docker's nodes do not: they are down once their heartbeats are overdue.
-    private func announceLeave(of node: ActiveNode) async {
-        await releaseAllAddresses()
-        guard !state.isFaithful else { return }
-        do {
-            if let runtime = node.runningManager {
-                try await withdraw(runtime, id: node.record.nodeID)
-            } else {
-                try await makeAgent().leave()
-            }
-        } catch {
-            logger.notice(
-                "left the swarm without reaching a manager: the node will be shown as down", metadata: ["error": "\(error)"])
-        }
-    }
-
-    /// Removes this manager from the store, so that it does not count towards the quorum of the others.
-    private func withdraw(_ runtime: ManagerRuntime, id: String) async throws {
-        guard let state = runtime.manager.view.current, let node = state.nodes[id]?.value, let part = node.manager else { return }
-        guard state.managers.contains(where: { $0.id != id }),
-            Quorum(state.managers).survivesRemoval(of: node, voters: try await runtime.members.voters())
-        else { return }
-        if let successor = try await runtime.successor() { try await runtime.members.transferLeadership(to: successor) }
-        try await ClusterStore(runtime.store).markAsLeft(id, now: now())
-        logger.notice("\(Kindness.leaveWithoutDemotion)")
-        try await runtime.members.remove(part.member)
     }
 
     /// The refusal of a manager that is to leave without `--force`, in Docker's words.

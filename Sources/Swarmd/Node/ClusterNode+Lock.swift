@@ -1,4 +1,6 @@
 import DockerAPI
+import FoundationEssentials
+import SwarmAgent
 import SwarmSecurity
 import SwarmStore
 import SwarmSupport
@@ -27,24 +29,12 @@ extension ClusterNode {
         }
     }
 
-    /// Locks a manager under autolock whose engine has ended: in Swarm mode, the key is needed after each start of the engine.
-    func lockAfterEngine() {
-        guard hasLockedKeys else { return }
-        logger.notice("the engine has ended, locking the manager")
-        // Not a child of the calling task, which ends with the node.
-        Task(executorPreference: Task.executor) { await self.operations.with { await self.lock() } }
-    }
-
-    private var hasLockedKeys: Bool {
-        guard case .active(let node) = state else { return false }
-        return node.record.unlockKey != nil && node.record.membership.hasStore
-    }
-
-    private func lock() async {
-        // The node may have left or been demoted meanwhile.
-        guard hasLockedKeys else { return }
-        await stopNode()
-        await resumeFromFiles()
+    /// Stops the containers in swarm networks that the engine has started for their restart policy. Docker does not start them on a
+    /// locked manager. Those that are left from before a restart of swarmd alone go on.
+    func stopContainersOfLockedNode() async {
+        let unlocked = try? FileManager.default.attributesOfItem(atPath: files.storeSocket)[.modificationDate] as? Date
+        guard let start = EngineOptions.start, start > unlocked ?? .distantPast else { return }
+        await makeWorker(nodeID: "", tunnelKey: nil).stopAttachedContainers()
     }
 
     /// Seals a manager's keys on disk with another unlock key, or with none. Does nothing on a worker, whose key is never sealed.

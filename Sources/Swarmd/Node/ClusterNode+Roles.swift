@@ -83,11 +83,10 @@ extension ClusterNode {
     }
 
     private func saveSettings(_ desired: DesiredNodeState) {
-        guard case .active(let node) = state,
-            state.isFaithful != desired.isFaithful || node.record.membership.electionSeconds != desired.electionSeconds
+        guard case .active(let node) = state, node.record.membership.electionSeconds != desired.electionSeconds
         else { return }
         do {
-            try updateMembership { ($0.isFaithful, $0.electionSeconds) = (desired.isFaithful, desired.electionSeconds) }
+            try updateMembership { $0.electionSeconds = desired.electionSeconds }
         } catch {
             logger.error("cannot save the swarm's settings", metadata: ["error": "\(error)"])
         }

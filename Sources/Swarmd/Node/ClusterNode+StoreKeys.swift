@@ -69,7 +69,7 @@ extension ClusterNode {
         if !record.credentials.identity.isValid(at: Date()) { try await renewCertificate() }
         let request = WireJoinRequest.with {
             $0.address = record.membership.advertiseAddress
-            $0.versions = SupportedVersions.ofThisRelease.wire
+            $0.versions = .current
         }
         let answer = try await managerClient.callAny(except: HostPort(record.membership.advertiseAddress)) {
             try await WireMembership.Client(wrapping: $0).join(request, options: .within(.seconds(15)))

@@ -75,10 +75,10 @@ public actor ClusterNode {
     private let checkEngine: @Sendable () async -> Bool
 
     var state = MembershipState.inactive
-    /// True while this node of a faithful swarm lacks the address at which the others know it. Its containers are cut off meanwhile,
+    /// True while this node lacks the address at which the others know it. Its containers are cut off meanwhile,
     /// and its store does not run.
     var hasLostAddress = false
-    /// The host's addresses when the node last resumed from its files, as it does at each start of the engine in a faithful swarm.
+    /// The host's addresses when the node last resumed from its files, as it does at each start of the engine.
     private(set) var addressesAtStart = HostAddresses([])
     private var description = SwarmNode.Description()
     private var hasEngineFailed = false
@@ -145,6 +145,7 @@ public actor ClusterNode {
             saved = membership
             if try isLocked(membership) {
                 state = .locked(membership)
+                await stopContainersOfLockedNode()
             } else {
                 try resume(membership, unlockKey: nil)
             }
@@ -181,7 +182,7 @@ public actor ClusterNode {
     /// Starts the worker and the agent of a node in a swarm.
     func activate(_ record: NodeRecord) {
         let tunnelKey = loadTunnelKey()
-        let worker = makeWorker(nodeID: record.nodeID, tunnelKey: tunnelKey, isFaithful: record.membership.isFaithful == true)
+        let worker = makeWorker(nodeID: record.nodeID, tunnelKey: tunnelKey)
         let agent = makeAgent(worker)
         let running = RunningAgent(worker) {
             await withDiscardingTaskGroup { group in
@@ -215,7 +216,7 @@ public actor ClusterNode {
         interruptOperations()
         state.updateNode { $0.desired = nil }
         await agent.stop()
-        await stopManager(namingSuccessor: !state.isFaithful)
+        await stopManager(namingSuccessor: false)
     }
 
     // MARK: Reports to the leader
@@ -241,7 +242,7 @@ public actor ClusterNode {
             if responds, description.engine == nil || nextDescription <= .now {
                 nextDescription = .now + Timeouts.ofThisHost.engineDescription
                 let new = await describe()
-                let problem = EngineOptions.ofThisHost().incompatibility(inFaithfulSwarm: state.isFaithful)
+                let problem = EngineOptions.ofThisHost().incompatibility
                 if new != description || problem != incompatibility {
                     (description, incompatibility) = (new, problem)
                     report()
@@ -272,7 +273,12 @@ public actor ClusterNode {
         var report = NodeReport(
             description, of: node.record, isServing: node.runningManager != nil, tunnelKey: node.tunnelKey)
         report.failure = hasEngineFailed ? Self.engineFailure : incompatibility ?? ""
-        report.isIsolated = hasLostAddress || node.isGossipBlocked && state.isFaithful
+        report.isIsolated = hasLostAddress || node.isGossipBlocked
+        if node.record.role == .manager {
+            report.gossipAge = EngineOptions.start.map { .seconds(Date().timeIntervalSince($0)) } ?? .zero
+        } else {
+            report.gossipAge = node.firstSession.map { .now - $0 } ?? .zero
+        }
         return report
     }
 

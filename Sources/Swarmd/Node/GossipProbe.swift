@@ -6,7 +6,7 @@ import SwarmRPC
 /// Finds out whether a firewall would keep a worker out of Docker's gossip, from which Docker's nodes learn each other's tasks.
 ///
 /// A worker joins the gossip through TCP port 7946 of any manager. After that, either TCP or UDP keeps it there. The manager's kernel
-/// answers the probes, so a busy or older swarmd makes no difference.
+/// answers the probes, so a busy or stopped swarmd makes no difference.
 struct GossipProbe {
     static let interval: Duration = .seconds(5)
 

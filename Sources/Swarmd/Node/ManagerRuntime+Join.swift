@@ -41,7 +41,7 @@ extension ManagerRuntime {
         let runtime = try await start(
             Parts(
                 credentials: record.credentials, keys: keys, listen: listen, advertise: advertise, storePeer: peer,
-                electionSeconds: answer.electionSeconds == 0 ? nil : answer.electionSeconds),
+                electionSeconds: answer.electionSeconds),
             .join(answer.members.map { EtcdConfiguration.Peer(name: $0.nodeID, url: $0.peerURL) }),
             within: Timeouts.ofThisHost.request * 3, in: environment)
         do {
@@ -66,7 +66,7 @@ extension ManagerRuntime {
             let request = WireJoinRequest.with {
                 $0.address = advertise.description
                 $0.peerAddress = peer.description
-                $0.versions = SupportedVersions.ofThisRelease.wire
+                $0.versions = .current
             }
             let answer = try await retrying(for: Timeouts.ofThisHost.request, every: .milliseconds(250)) {
                 try await client.callAny(except: advertise) {

@@ -52,7 +52,7 @@ struct ManagerRuntime: Sendable {
         var storeToken: String?
         /// The address with which a new member has joined; nil for the usual one.
         var storePeer: HostPort?
-        /// Nil for swarmd's own timeout.
+        /// Nil for the default.
         var electionSeconds: UInt32?
         /// True if the node knows of no other manager.
         var isAlone = false
@@ -88,10 +88,9 @@ struct ManagerRuntime: Sendable {
             peerIdentity: try parts.keys.peer.write(to: files), start: start,
             clusterToken: parts.storeToken ?? parts.credentials.identity.clusterID)
         configuration.isAlone = parts.isAlone
-        if let seconds = parts.electionSeconds {
-            // etcd accepts 50 s at most.
-            configuration.timeouts.election = max(configuration.timeouts.election, .seconds(min(seconds, 50)))
-        }
+        // etcd accepts 50 s at most.
+        let election = min(parts.electionSeconds ?? SwarmSpec().electionSeconds, 50)
+        configuration.timeouts.election = max(configuration.timeouts.election, .seconds(election))
         let process = try EtcdProcess(configuration, group: group, logger: logger)
         let dataKeys = DataKeyRing(parts.keys.dataKeys)
         let recovery = Task(executorPreference: Task.executor) {
@@ -198,6 +197,9 @@ struct ManagerRuntime: Sendable {
             }
         }
     }
+
+    /// True while the store does not run, because its disk is full.
+    var isDiskFull: Bool { get async { await process.isDiskFull } }
 
     /// Waits until the manager has its copy of the swarm's state.
     func waitUntilInformed() async { for await _ in manager.view.states() { return } }

@@ -71,8 +71,6 @@ extension MembershipState {
         }
     }
 
-    var isFaithful: Bool { membership?.isFaithful == true }
-
     /// True if the node has a session with the leader.
     var hasSession: Bool { if case .active(let node) = self { node.isConnected } else { false } }
 
@@ -120,6 +118,12 @@ struct ActiveNode: Sendable {
     var renewalError: String?
     /// True while the agent has a session with the leader.
     var isConnected = false
+    /// The time of the first one.
+    var firstSession: ContinuousClock.Instant?
+    /// The reason why the leader refuses a session.
+    var refusal: String?
+    /// The ID of a leader that has stopped answering without closing its connections, until it answers again.
+    var silentLeader: String?
     /// The last result of the `GossipProbe`.
     var isGossipBlocked = false
     /// The state that the leader asked for last.

@@ -10,19 +10,19 @@ struct SwarmPlan {
     let peerAuthority: PeerAuthority
     private let nodeID: String
 
-    init(_ request: SwarmInitRequest, isFaithful: Bool = false, now: Timestamp) throws {
+    init(_ request: SwarmInitRequest, now: Timestamp) throws {
         var generator = SystemRandomNumberGenerator()
         let instant = Date()
         var spec = (request.spec ?? SwarmSpec()).withDefaults
         if request.autoLockManagers == true { spec.encryption?.autoLockManagers = true }
         // Docker's API accepts them, but drops them.
-        if isFaithful { spec.taskDefaults = SwarmSpec.TaskDefaults() }
+        spec.taskDefaults = SwarmSpec.TaskDefaults()
         root = try RootAuthority.create(now: instant)
         peerAuthority = try PeerAuthority.create(now: instant)
         nodeID = Identifier.make(using: &generator)
         let pools = request.defaultAddressPool ?? []
         let subnetSize = request.subnetSize ?? 0
-        var cluster = Cluster(
+        cluster = Cluster(
             id: Identifier.make(using: &generator), now: now, spec: spec,
             root: Cluster.Root(pair: Cluster.KeyPair(certificate: root.certificatePEM, key: root.keyPEM)),
             joinTokens: Swarm.JoinTokens(
@@ -32,9 +32,6 @@ struct SwarmPlan {
             peerAuthority: Cluster.KeyPair(certificate: peerAuthority.certificatePEM, key: peerAuthority.keyPEM),
             defaultAddressPool: pools.isEmpty ? ["10.0.0.0/8"] : try pools.map { try Self.checked($0, subnetSize) },
             subnetSize: try Self.checked(subnetSize: subnetSize), dataPathPort: try Self.checked(port: request.dataPathPort ?? 0))
-        if isFaithful { cluster.isFaithful = true }
-        if request.spec?.dispatcher?.heartbeatPeriod ?? 0 != 0 { cluster.hasHeartbeatPeriod = true }
-        self.cluster = cluster
     }
 
     func identity(now: Date) throws -> NodeIdentity {

@@ -32,12 +32,6 @@ public struct Orchestrator {
     var detachedTasks: Set<String> = []
     /// Tasks to keep in each slot; negative keeps all.
     public var history = 5
-    public var isFaithful: Bool {
-        get { scheduler.isFaithful }
-        set { scheduler.isFaithful = newValue }
-    }
-    /// The kindnesses that decisions have relied on, until the caller removes them.
-    public var kindnesses: Set<Kindness> = []
     private let makeID: () -> String
 
     /// - Parameter makeID: Returns an ID for a new task.
@@ -47,12 +41,9 @@ public struct Orchestrator {
 
     public mutating func put(_ service: Service) {
         guard services[service.id] != service else { return }
-        let old = services.updateValue(service, forKey: service.id)
+        services[service.id] = service
         addresses.put(service)
         pendingServices.insert(service.id)
-        if !isFaithful, let old, old.specVersion != service.specVersion {
-            kindnesses.formUnion(plan(of: service, now: service.updatedAt).kindnessesOfUpdate)
-        }
     }
 
     /// Add a network before the objects that use it.
@@ -86,9 +77,9 @@ public struct Orchestrator {
         pendingServices.formUnion(services.values.filter(followsNodes).map(\.id))
     }
 
-    /// Returns false for a finished global job of a faithful swarm. Docker does not run it on a node that becomes suitable later.
+    /// Returns false for a finished global job. Docker does not run it on a node that becomes suitable later.
     private func followsNodes(_ service: Service) -> Bool {
-        guard isFaithful, service.spec.mode?.globalJob != nil else { return true }
+        guard service.spec.mode?.globalJob != nil else { return true }
         return (tasksByService[service.id] ?? []).contains { tasks[$0]?.status.state.isTerminal == false }
     }
 
@@ -195,22 +186,15 @@ public struct Orchestrator {
             mayRetryScheduling = true
         }
         if service.allocationError == nil { unallocated.remove(id) } else { unallocated.insert(id) }
-        var plan = plan(of: service, now: now)
+        let own = (tasksByService[service.id] ?? []).compactMap { tasks[$0] }
+        var plan = Plan(service, tasks: own, nodes: nodes, now: now, makeID: makeID)
         plan.reconcile(history: history)
-        kindnesses.formUnion(plan.kindnesses)
         wakeTimes[id] = plan.wakeTime
         for change in plan.changes { apply(change) }
         changes += plan.changes
         // A rollback changes the spec, so the service needs another round.
         let isRolledBack = services[id].map { $0.specVersion != service.specVersion } ?? false
         return isRolledBack ? changes + reconcile(id, now: now) : changes
-    }
-
-    private func plan(of service: Service, now: Timestamp) -> Plan {
-        let own = (tasksByService[service.id] ?? []).compactMap { tasks[$0] }
-        var plan = Plan(service, tasks: own, nodes: nodes, now: now, makeID: makeID)
-        plan.isFaithful = isFaithful
-        return plan
     }
 
     private mutating func apply(_ change: Change) {
@@ -227,13 +211,13 @@ public struct Orchestrator {
 
     /// Schedules the tasks that have no node.
     private mutating func scheduleUnassigned(now: Timestamp) -> [Change] {
-        let waiting = (isFaithful ? unassigned.subtracting(forgotten) : unassigned).compactMap { tasks[$0] }
+        let waiting = unassigned.subtracting(forgotten).compactMap { tasks[$0] }
             .filter { mayRetryScheduling || $0.status.error.isEmpty }
             .sorted { ($0.serviceID, $0.slot ?? 0, $0.id) < ($1.serviceID, $1.slot ?? 0, $1.id) }
         mayRetryScheduling = false
         guard !waiting.isEmpty else { return [] }
         var changes: [Change] = []
-        let ready = waiting.compactMap { admit($0, now: now, &changes) }
+        let ready = waiting.compactMap { admit($0, &changes) }
         let groups = Dictionary(grouping: ready) { [$0.serviceID, String($0.specVersion), $0.nodeID == nil ? "" : $0.id] }
         for (_, group) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             let group = group.sorted { ($0.slot ?? 0, $0.id) < ($1.slot ?? 0, $1.id) }
@@ -242,40 +226,26 @@ public struct Orchestrator {
             for decision in decisions {
                 switch decision {
                 case .assigned(let task): assign(task, now: now, &changes)
-                case .impossible(let id, _) where isFaithful && hasOutlastedUpdate(id): break
+                case .impossible(let id, _) where hasOutlastedUpdate(id): break
                 case .impossible(let id, let reason): markPending(id, reason, now: now, &changes)
                 }
             }
         }
         forgotten.formUnion(unassigned.filter(hasOutlastedUpdate))
-        if !isFaithful, haveTakenAddressesOfPendingTasks(ready) { kindnesses.insert(.addressOfPendingTask) }
         return changes
     }
 
     /// Returns the task as the scheduler gets it; nil if it has to wait for an address.
     ///
     /// Docker allocates a task's addresses before it looks for a node. A task that gets none stays new, and shows no reason.
-    private mutating func admit(_ task: TaskRecord, now: Timestamp, _ changes: inout [Change]) -> TaskRecord? {
-        if let error = services[task.serviceID]?.allocationError {
-            if !isFaithful { markPending(task.id, error, now: now, &changes) }
-            return nil
-        }
-        guard isFaithful else { return task }
-        guard let attached = try? addresses.attach(task, withNode: false).0 else { return nil }
+    private mutating func admit(_ task: TaskRecord, _ changes: inout [Change]) -> TaskRecord? {
+        guard services[task.serviceID]?.allocationError == nil, let attached = try? addresses.attach(task, withNode: false).0
+        else { return nil }
         if attached != task {
             record(attached)
             changes.append(.update(attached))
         }
         return attached
-    }
-
-    /// Returns true if some of these tasks now have addresses that Docker would have given to tasks without a suitable node.
-    private func haveTakenAddressesOfPendingTasks(_ scheduled: [TaskRecord]) -> Bool {
-        let used = Set(scheduled.flatMap { tasks[$0.id]?.networks ?? [] }.map(\.networkID))
-        guard !used.isEmpty else { return false }
-        let pending = unassigned.compactMap { tasks[$0] }.filter { $0.status.error.hasPrefix(Scheduler.noSuitableNode) }
-        let wanted = pending.flatMap(addresses.networkIDs)
-        return used.contains { network in !addresses.hasRoom(for: wanted.count { $0 == network }, in: network) }
     }
 
     /// Returns true if a task has been waiting for a suitable node since before its service last changed.
@@ -292,19 +262,15 @@ public struct Orchestrator {
         changes.append(.update(task))
     }
 
-    /// Assigns a task to the scheduler's choice if its networks have addresses for the task and the node. Otherwise the task waits,
-    /// or is rejected in a faithful swarm, where it already holds its own addresses.
+    /// Assigns a task to the scheduler's choice, or rejects it if a network has no address left for the node.
     private mutating func assign(_ task: TaskRecord, now: Timestamp, _ changes: inout [Change]) {
         do throws(AddressAllocator.Failure) {
             let (attached, peers) = try addresses.attach(task)
-            if forgotten.contains(task.id) { kindnesses.insert(.forgottenTask) }
-            if scheduler.lacksUnreservedResource(of: task) { kindnesses.insert(.zeroGenericUnits) }
             record(attached)
             changes += peers.map(Change.peer)
             changes.append(.update(attached))
         } catch {
             scheduler.removeTask(task.id)
-            guard isFaithful else { return markPending(task.id, error.reason, now: now, &changes) }
             var rejected = task
             rejected.enter(
                 .rejected, now: now, message: "preparing",
@@ -363,12 +329,12 @@ extension Orchestrator {
     ///
     /// - Parameters:
     ///   - attachment: A task with a node, one network and no address.
-    ///   - address: The requested address; nil for any.
-    ///   - sharing: Accepts an address that other standalone containers have. Their nodes refuse to run two of them at once.
+    ///   - address: The requested address; nil for any. Other standalone containers may have it, too: their nodes refuse to run two of
+    ///     them at once.
     /// - Returns: The task with its address.
     /// - Throws: `notFound` for an unknown node, `failedPrecondition` if the address is not available.
     public mutating func attach(
-        _ attachment: TaskRecord, address: IPv4Address?, sharing: Bool = false, now: Timestamp
+        _ attachment: TaskRecord, address: IPv4Address?, now: Timestamp
     ) throws(APIError) -> TaskRecord {
         guard let node = attachment.nodeID, nodes[node] != nil else {
             throw .remote(.notFound, "node \(attachment.nodeID ?? "") not found")
@@ -376,7 +342,7 @@ extension Orchestrator {
         var requested: [String: IPv4Address] = [:]
         if let address, let network = attachment.spec.networkIDs.first { requested[network] = address }
         do throws(AddressAllocator.Failure) {
-            var (task, peers) = try addresses.attach(attachment, requested: requested, sharing: sharing)
+            var (task, peers) = try addresses.attach(attachment, requested: requested)
             task.enter(.assigned, now: now, message: "container attached to network")
             record(task)
             attachmentChanges += peers.map(Change.peer) + [.create(task)]

@@ -14,6 +14,8 @@ struct Serve: AsyncParsableCommand {
     @OptionGroup var directories: Directories
     @Option(help: "Socket of Docker Engine.")
     var engineSocket = "/run/swarmd/engine.sock"
+    @Option(help: "Socket that starts a stopped engine for a client. --engine-socket is then a link that exists while it runs.")
+    var activationSocket: String?
     @Option(help: "Path for a link to the folder with the node's certificate, present while the node is in a swarm.")
     var linkCertificates: String?
     @Flag(help: "Keep the state in the engine's directory swarm, as Docker does, and make --state-dir a link to it.")
@@ -65,13 +67,16 @@ struct Serve: AsyncParsableCommand {
         ) { await Self.describe(engine, log) }
         let gateway = Gateway(
             GatewayConfiguration(
-                dockerSocket: dockerSocket, engineSocket: engineSocket,
+                dockerSocket: dockerSocket, engineSocket: engineSocket, activationSocket: activationSocket,
                 endpoint: tlsAddress.flatMap(Self.endpoint).map {
                     TLSEndpoint(address: $0.address, port: $0.port, authority: tlsCa, certificate: tlsCert, key: tlsKey)
                 }),
             backend: node, logger: log, group: group)
         let metrics = MetricsProxy(for: node, group: group, logger: log)
-        try await withTaskExecutorPreference(Self.executor) { try await Self.serve(gateway, metrics, for: node, link: link) }
+        let upgrade = "\(directories.runDir)/upgrading"
+        try await withTaskExecutorPreference(Self.executor) {
+            try await Self.serve(gateway, metrics, for: node, link: link, upgrade: upgrade)
+        }
     }
 
     // Never shut down, as tasks may still run when the process ends.
@@ -81,7 +86,10 @@ struct Serve: AsyncParsableCommand {
     /// The path of the running program. It changes when an upgrade moves or deletes that file.
     private static var programPath: String? { try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe") }
 
-    private static func serve(_ gateway: Gateway, _ metrics: MetricsProxy, for node: ClusterNode, link: StateLink) async throws {
+    /// - Parameter upgrade: a file that announces an upgrade which has to stop swarmd first.
+    private static func serve(
+        _ gateway: Gateway, _ metrics: MetricsProxy, for node: ClusterNode, link: StateLink, upgrade: String
+    ) async throws {
         let stop = StopSignals()
         let pathAtStart = programPath
         await node.resume()
@@ -98,7 +106,8 @@ struct Serve: AsyncParsableCommand {
             tasks.addTask {
                 await stop.wait()
                 guard !Task.isCancelled else { return }
-                let returns = programPath != pathAtStart ? true : await ServiceManager.isRestarting()
+                let isReplaced = unlink(upgrade) == 0 || programPath != pathAtStart
+                let returns = isReplaced ? true : await ServiceManager.isRestarting()
                 await node.announceStop(isUpgrade: returns)
             }
             try await tasks.next()

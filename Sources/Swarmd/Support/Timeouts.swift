@@ -3,7 +3,7 @@ public struct Timeouts: Sendable {
     /// Interval between the heartbeats of etcd's leader.
     public var heartbeat: Duration
     /// Time without a heartbeat after which an etcd member starts an election; randomized up to twice this value. A leader
-    /// without contact to a majority steps down after the same time.
+    /// without contact to a majority steps down after the same time. The swarm's `ElectionTick` replaces it unless that is shorter.
     public var election: Duration
     /// Deadline for requests to the store, long enough for one or two elections.
     public var request: Duration
@@ -11,13 +11,14 @@ public struct Timeouts: Sendable {
     /// regardless of this value, because the other end may use a different one.
     public var session: Duration
     public var connection: Duration
-    /// Time for a node to reconnect after its session has ended.
+    /// Time for a node to reconnect after its session has ended, until its tasks get no new connections.
     public var reconnection: Duration
     /// The same for a node whose swarmd is being replaced.
     public var upgrade: Duration
     /// Time for nodes to find a new leader.
     public var leaderDiscovery: Duration
-    /// Time between removing a task from load balancing and stopping it, so that all nodes learn of the removal first.
+    /// Time between removing a task from load balancing and stopping it, so that all nodes learn of the removal first. Docker
+    /// waits two seconds.
     public var drain: Duration
     /// Time without a response after which a node's engine counts as failed. Long enough for a restart that stops containers.
     public var engine: Duration
@@ -44,7 +45,7 @@ public struct Timeouts: Sendable {
     public static let standard = Timeouts(
         heartbeat: .milliseconds(100), election: .seconds(1), request: .seconds(20), session: .milliseconds(4500),
         connection: .seconds(3), reconnection: .milliseconds(3500), upgrade: .seconds(15), leaderDiscovery: .seconds(5),
-        drain: .seconds(1), engine: .seconds(12), leaderWait: .seconds(5), poll: .milliseconds(10),
+        drain: .seconds(2), engine: .seconds(12), leaderWait: .seconds(5), poll: .milliseconds(10),
         leaderCheck: .milliseconds(200), engineCheck: .seconds(1), engineDescription: .seconds(20), nodeCheck: .milliseconds(250),
         storeCheck: .seconds(1), catchUp: .seconds(1), repair: .milliseconds(500))
 

@@ -199,29 +199,34 @@ import Testing
         #expect(inventory.hasPrefix("all:\n  children:\n    managers:\n      hosts:\n        'manager-1':\n          ansible_"))
     }
 
-    @Test func `a run ends with the kindnesses of swarmd, unless it is faithful`() async throws {
-        let fleet = FakeFleet()
-        fleet.state.withLock { $0.kindnesses["a"] = "a task ran\u{1B}[2J. Docker stops it\n" }
-        let fixture = try CommandLineFixture(fleet)
-        defer { fixture.end() }
-        let file = try fixture.file(lab)
-        let forgiven = await fixture.lab("run", file, "--format", "json")
-        #expect(forgiven.status == 0 && forgiven.errors.contains("  - a task ran") && !forgiven.errors.contains("\u{1B}[2J"))
-        #expect(forgiven.output.lines.last?.contains(#""differences":["a task ran"#) == true)
-        #expect(await fixture.lab("run", file, "--faithful").errors == "")
-        #expect(fleet.state.withLock { $0.requests.map(\.isFaithful) } == [false, true])
-    }
-
     @Test func `a lab that is up keeps whether it is faithful`() async throws {
         let fixture = try CommandLineFixture()
         defer { fixture.end() }
         let file = try fixture.file(lab)
-        #expect(await fixture.lab("up", file, "--faithful").status == 0)
+        #expect(await fixture.lab("up", file).status == 0)
         #expect(await fixture.lab("run", file).status == 0)
         #expect(await fixture.lab("run", file, "--no-faithful").errors.contains("is up with a swarm that is faithful"))
         #expect(await fixture.lab("down", file).status == 0)
-        #expect(await fixture.lab("up", file).status == 0)
-        try Data(("faithful: true\n" + lab).utf8).write(to: URL(filePath: file))
-        #expect(await fixture.lab("run", file).errors.contains("is up with a swarm that is not faithful"))
+        #expect(await fixture.lab("up", file, "--no-faithful").status == 0)
+        #expect(await fixture.lab("run", file).status == 0)
+        #expect(await fixture.lab("run", file, "--faithful").errors.contains("is up with a swarm that is not faithful"))
+    }
+
+    @Test(arguments: [([], nil), (["--no-faithful"], 1_000_000_000)] as [([String], Int64?)])
+    func `only a lab that is not faithful shortens the heartbeat`(options: [String], period: Int64?) async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        #expect(await fixture.lab(["up", try fixture.file("{name: r, managers: 1}")] + options).status == 0)
+        let specs = fixture.fleet.swarms.state.withLock { $0.clusters.values.map(\.spec) }
+        #expect(specs.map { $0?.dispatcher?.heartbeatPeriod } == [period])
+    }
+
+    @Test(arguments: [(["--", "true"], "engine"), ([], "swarmd"), (["--orchestrator", "swarmd", "--", "true"], "swarmd")])
+    func `a test gets Docker's Swarm mode, and a scenario swarmd`(words: [String], orchestrator: String) async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        let outcome = await fixture.lab(["run", try fixture.file("{name: r, managers: 1}")] + words)
+        #expect(fixture.fleet.state.withLock { $0.requests.map(\.orchestrator.rawValue) } == [orchestrator])
+        #expect(outcome.output.hasPrefix("Times are those of") == !words.isEmpty)
     }
 }

@@ -18,7 +18,8 @@ import Testing
 
     /// Calls `body` with the environment of a command that is running.
     private func withinRun(
-        _ fixture: CommandLineFixture, _ options: String..., body: (CommandLineFixture) async throws -> Void
+        _ fixture: CommandLineFixture, _ options: String..., staysUp: Bool = false,
+        body: (CommandLineFixture) async throws -> Void
     ) async throws {
         let (dump, end) = (fixture.root.appending(path: "environment"), fixture.root.appending(path: "end"))
         let script = #"env -0 >"$0.new"; mv "$0.new" "$0"; until [ -e "$1" ]; do sleep 0.05; done"#
@@ -37,7 +38,7 @@ import Testing
             try await body(inner)
         }
         #expect(await run.value.status == 0)
-        #expect(fixture.fleet.names.isEmpty)
+        #expect(fixture.fleet.names.isEmpty != staysUp)
         #expect(!FileManager.default.fileExists(atPath: fixture.store.runFolder("r").path))
     }
 
@@ -167,5 +168,15 @@ import Testing
             await fixture.lab(["run", file, "--format", "json"] + options).output.contains(#""orchestrator":"\#(expected)""#))
         _ = await fixture.lab("up", file)
         #expect(try fixture.store.load("r")?.orchestrator == .swarmd)
+    }
+
+    @Test func `a reset does not return to what an earlier run has left`() async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        #expect(await fixture.lab("run", try fixture.file(Self.lab), "--keep", "--", "true").status == 0)
+        try await withinRun(fixture, staysUp: true) { inner in
+            #expect(await inner.lab("reset", "--format", "json").output.contains(#""method":"rewind""#))
+            #expect(fixture.fleet.calls.count { $0 == "worker-1$ one" } == 3, "the steps ran again, after a rewind")
+        }
     }
 }

@@ -15,7 +15,9 @@ struct PatternTests {
     }
 
     @Test func `a group that becomes a set keeps its matches and values`() throws {
-        let groups = [#"(.|\n)"#, #"(?:a|b)"#, #"(\w|-| )"#, #"([^a]|&)"#, #"(a|)"#, #"(ab|c)"#, #"\(a|b\)"#, #"([a|b])"#, "[(a)*]"]
+        let groups = [
+            #"(.|\n)"#, #"(?:a|b)"#, #"(\w|-| )"#, #"([^a]|&)"#, #"(a|)"#, #"(ab|c)"#, #"\(a|b\)"#, #"([a|b])"#, "[(a)*]",
+        ]
         let texts = ["", "ab", "a-b c&", "b\r\nab\nb", "(a|b))b", "é\u{2028}b"]
         for group in groups {
             for rest in ["*", "+", "*?b", "+?b", "*b", "*+b", "+(b)"] {

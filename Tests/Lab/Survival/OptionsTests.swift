@@ -73,4 +73,11 @@ import Testing
             #expect(throws: LabError.self) { try ExternalSupply(for: [project.stack], files: files, isComplete: true) }
         }
     }
+
+    @Test(arguments: [("[]", 2), ("[{finding: inconclusive, service: db, reason: no port}]", 0)] as [(String, Int32)])
+    func `a trial without a verdict passes only if that is accepted`(accepted: String, status: Int32) throws {
+        let project = try Project("services: {web: {image: a}, db: {image: b}}\nx-swarmlab: {accept: \(accepted)}")
+        let report = try project.report([TrialResult(.kill, "db")])
+        #expect(report.exitStatus == status, "\(report.text)")
+    }
 }

@@ -85,10 +85,10 @@ import Testing
         #expect(try InspectOutput.formatted(templates[0].value, template: "{{.Contents}}") == "<no value>\n")
     }
 
-    @Test func `scripts find the digest of swarmd under both of its names`() throws {
+    @Test func `scripts find the digest of swarmd`() throws {
         var template = templates[0]
         template.swarmd = "0123456789ab"
         #expect(
-            try InspectOutput.formatted(template.value, template: "{{.Swarmd}} {{.Injected}}") == "0123456789ab 0123456789ab\n")
+            try InspectOutput.formatted(template.value, template: "{{.Swarmd}}") == "0123456789ab\n")
     }
 }

@@ -6,7 +6,7 @@ import Testing
 @testable import MachineCore
 @testable import MachineModel
 
-/// Checkpoints of real VMs, in the test environment (scripts/testbed).
+/// Checkpoints of real VMs, in the test environment (scripts/environments/testbed).
 @Suite(.needsLibvirt, .serialized)
 struct BedCheckpointTests {
     let store: StoreFixture

@@ -6,7 +6,7 @@ import Testing
 @testable import MachineCore
 @testable import MachineModel
 
-/// Light machines (containers) in the test environment (scripts/testbed), and everything that does not depend on a machine's kind.
+/// Light machines (containers) in the test environment (scripts/environments/testbed), and everything that does not depend on a machine's kind.
 @Suite(.needsLibvirt, .serialized)
 struct BedContainerTests {
     let store: StoreFixture

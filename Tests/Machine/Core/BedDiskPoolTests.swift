@@ -7,7 +7,7 @@ import Testing
 @testable import MachineHost
 @testable import MachineModel
 
-/// The storage pool on a real libvirt, in the test environment (scripts/testbed).
+/// The storage pool on a real libvirt, in the test environment (scripts/environments/testbed).
 @Suite(.needsLibvirt, .serialized)
 struct BedDiskPoolTests {
     @Test func `disks can be created and removed concurrently`() async throws {

@@ -7,7 +7,7 @@ import Testing
 @testable import MachineHost
 @testable import MachineModel
 
-/// Forks of a template as real VMs, in the test environment (scripts/testbed): they share no identity, and behave like any other
+/// Forks of a template as real VMs, in the test environment (scripts/environments/testbed): they share no identity, and behave like any other
 /// machine.
 @Suite(.needsLibvirt, .serialized)
 struct BedForkTests {

@@ -7,7 +7,7 @@ import Testing
 @testable import MachineCore
 @testable import MachineModel
 
-/// Networks that several stores share, on a real libvirt in the test environment (scripts/testbed).
+/// Networks that several stores share, on a real libvirt in the test environment (scripts/environments/testbed).
 @Suite(.needsLibvirt, .serialized)
 struct BedLabNetworkTests {
     @Test func `machines of one name on a shared network have their own addresses`() async throws {

@@ -6,7 +6,7 @@ import Testing
 @testable import MachineCore
 @testable import MachineModel
 
-/// The `machine` program with real VMs, in the test environment (scripts/testbed): its output, and what remains afterwards.
+/// The `machine` program with real VMs, in the test environment (scripts/environments/testbed): its output, and what remains afterwards.
 @Suite(.needsLibvirt, .serialized)
 struct BedMachineTests {
     let store: StoreFixture

@@ -7,7 +7,7 @@ import Testing
 @testable import MachineCore
 @testable import MachineModel
 
-/// Machines with swarmd, as real VMs in the test environment (scripts/testbed).
+/// Machines with swarmd, as real VMs in the test environment (scripts/environments/testbed).
 @Suite(.needsLibvirt, .serialized)
 struct BedSwarmdTests {
     let store: StoreFixture

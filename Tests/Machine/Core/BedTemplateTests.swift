@@ -8,7 +8,7 @@ import Testing
 @testable import MachineHost
 @testable import MachineModel
 
-/// Templates that are interrupted, damaged or built twice, in the test environment (scripts/testbed).
+/// Templates that are interrupted, damaged or built twice, in the test environment (scripts/environments/testbed).
 @Suite(.needsLibvirt, .serialized)
 struct BedTemplateTests {
     let store: StoreFixture

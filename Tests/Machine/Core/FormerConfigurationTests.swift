@@ -31,9 +31,7 @@ import Testing
         let former = try values(Data(contentsOf: file(release)))
         let written = try values(HostConfiguration(contentsOf: file(release)).json())
         #expect(!former.isEmpty)
-        for (key, value) in former { #expect(written[key] == value, "\(key)") }
-        // Scripts read both names.
-        #expect(written["Driver.Injected"] == written["Driver.SwarmdDigest"])
+        for (key, value) in former { #expect(written[key.replacing("Injected", with: "SwarmdDigest")] == value, "\(key)") }
     }
 
     /// Otherwise, the template would seem to be incomplete, although machines are based on it.

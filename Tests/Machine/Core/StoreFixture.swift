@@ -7,7 +7,7 @@ import Testing
 @testable import MachineHost
 @testable import MachineModel
 
-/// The store of one test in the test environment (scripts/testbed), and commands that use it.
+/// The store of one test in the test environment (scripts/environments/testbed), and commands that use it.
 ///
 /// All tests share the guest image and the templates in libvirt's storage pool.
 struct StoreFixture: Sendable {

@@ -1,8 +1,8 @@
 import Foundation
 import Libvirt
 
-/// The test environment of `scripts/testbed`: a real libvirtd with QEMU in private namespaces. Suites that require it are only
-/// enabled there: `scripts/testbed swift test --filter Bed`.
+/// The test environment of `scripts/environments/testbed`: a real libvirtd with QEMU in private namespaces. Suites that require it are only
+/// enabled there: `scripts/environments/testbed swift test --filter Bed`.
 enum LibvirtEnvironment {
     /// Returns a name that no other test uses. It is short enough for a network device.
     static func uniqueName(_ prefix: String) -> String {

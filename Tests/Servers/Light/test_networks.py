@@ -16,7 +16,6 @@ def test_machines_have_different_subnets_side_by_side() -> None:
 def test_a_swarm_sends_its_data_through_a_second_card() -> None:
     Path("lab.yaml").write_text("""
 name: two-cards
-strict: true
 defaults: {role: none, networks: [{subnet: 10.10.0.0/24, mtu: 1400}]}
 machines: {m1: , m2: {ip: 192.168.56.100}}
 steps:

@@ -7,7 +7,6 @@ from harness import sh
 
 LAB = """
 name: virtual
-strict: true
 machines:
   v1:
     role: none

@@ -17,8 +17,6 @@ package final class FakeFleet: Fleet, Sendable {
         package var calls: [String] = []
         /// The machines that `lab up` configured for logins from other machines.
         package var logins: [String] = []
-        /// The output of each machine that is asked for the kindnesses of swarmd.
-        package var kindnesses: [String: String] = [:]
         package var failingCreates: Set<String> = []
         /// The number of times that removing a machine will fail.
         package var failingRemoves: [String: Int] = [:]
@@ -120,10 +118,10 @@ package final class FakeFleet: Fleet, Sendable {
         state.withLock { state in names.filter(state.outdated.contains) }
     }
 
-    package func updateSwarmd(_ name: String) async throws {
-        record("updateSwarmd \(name)")
+    package func updateSwarmd(_ names: [String]) async throws {
+        record("updateSwarmd \(names.joined(separator: " "))")
         try failIfAsked("updateSwarmd")
-        _ = state.withLock { $0.outdated.remove(name) }
+        state.withLock { $0.outdated.subtract(names) }
     }
 
     package func changeEngine(of name: String, to engine: EngineSource) async throws -> String {
@@ -248,11 +246,10 @@ package final class FakeFleet: Fleet, Sendable {
             state.withLock { $0.logins.append(name) }
             return CommandResult(status: 0)
         }
-        if command.contains("more forgiving than Docker") {
-            return CommandResult(status: 0, standardOutput: Data(state.withLock { $0.kindnesses[name] ?? "" }.utf8))
-        }
-        record("\(name)$ \(command)")
-        let result = try await onMachine(name, command)
+        // No shell runs the command, so its options would only be in the way.
+        let typed = String(command.trimmingPrefix("\(HostSession.strictness); "))
+        record("\(name)$ \(typed)")
+        let result = try await onMachine(name, typed)
         output(.standardOutput, result.standardOutput)
         output(.standardError, result.standardError)
         return result

@@ -8,6 +8,7 @@ import Synchronization
 package final class FakeSwarms: Sendable {
     package struct Cluster {
         package var nodes: [SwarmNode] = []
+        package var spec: SwarmSpec?
     }
     package struct Membership {
         package var cluster: String
@@ -26,7 +27,7 @@ package final class FakeSwarms: Sendable {
         package var slow: Set<String> = []
         /// The number of joins that fail in the background, by machine.
         package var failingJoins: [String: Int] = [:]
-        /// The number of further times that a manager reports itself as one of a faithful swarm without a quorum.
+        /// The number of further times that a manager reports itself as one of a swarm without a quorum.
         package var leaderlessInfos: [String: Int] = [:]
         /// Machines that have to leave after a failed join.
         package var failed: Set<String> = []
@@ -148,12 +149,12 @@ package struct FakeSwarmControl: SwarmClient {
         }
     }
 
-    package func initialize(advertise: String, listen: String) async throws {
+    package func initialize(advertise: String, listen: String, spec: SwarmSpec?) async throws {
         try swarms.state.withLock { state in
             guard state.members[name] == nil else { throw FakeError("This node is already part of a swarm.") }
             state.counter += 1
             let cluster = "cluster\(state.counter)"
-            state.clusters[cluster] = .init()
+            state.clusters[cluster] = .init(spec: spec)
             state.enter(name, address, cluster: cluster, role: .manager)
             state.calls.append("init \(name) \(advertise)")
         }

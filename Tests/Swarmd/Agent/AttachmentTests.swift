@@ -132,13 +132,15 @@ struct AttachmentTests {
         }
     }
 
-    @Test func `a container without a reservation is disconnected`() async throws {
+    @Test func `a running container without a reservation is disconnected`() async throws {
         try await WorkerFixture.with(networks: ReadyDataPlane()) { fixture in
             let (task, new) = (Self.attachment(), Self.attachment("b", "10.0.1.8/24"))
             await fixture.worker.apply(Self.assignments([task]))
             _ = try await fixture.worker.attach(task)
             _ = try await fixture.worker.attach(new)
-            await fixture.worker.attached(task.id, container: try await Self.make(fixture))
+            let container = try await Self.make(fixture)
+            try await Self.client(fixture).start(container)
+            await fixture.worker.attached(task.id, container: container)
             _ = try await Self.client(fixture).create(
                 EngineNetworks.request(
                     try #require(Self.assignments().network.networks.first), own: try #require(IPv4Address("10.0.1.4")),

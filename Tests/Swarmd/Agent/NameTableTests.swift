@@ -54,7 +54,7 @@ import Testing
         switch try ask(name, from: asker, table) {
         case .records(let records):
             records.map { record in
-                guard case .a(let address) = record.data, record.timeToLive <= 5 else { return "\(record)" }
+                guard case .a(let address) = record.data else { return "\(record)" }
                 return "\(address)"
             }.sorted()
         case .noSuchName: ["no such name"]
@@ -73,7 +73,7 @@ import Testing
         // Container names do not depend on readiness.
         ("web.1.t3", "10.0.1.13"),
         // The virtual address exists even without ready tasks.
-        ("down", "10.0.1.9"),
+        ("down", "no such name"),
         ("tasks.down", "no such name"), ("empty", "no such name"), ("tasks.empty", "no such name"),
         ("empty.front", "no such name"),
         ("web.mesh", "forward to 192.0.2.1"), ("example.org", "forward to 192.0.2.1"), ("nothing", "forward to 192.0.2.1"),
@@ -232,10 +232,8 @@ import Testing
         #expect(try Self.ask("down", from: "10.0.1.11", NameTable(networks, nodeID: "n1")) == .refused)
     }
 
-    @Test func `a faithful swarm has no name for a service without a ready task`() throws {
-        var networks = Self.networks
-        networks.isFaithful = true
-        let table = NameTable(networks, nodeID: "n1")
+    @Test func `a service without a ready task has no name`() throws {
+        let table = NameTable(Self.networks, nodeID: "n1")
         #expect(try Self.ask("down", from: "10.0.1.11", table) == .noSuchName)
         guard case .records(let records) = try Self.ask("web", from: "10.0.1.11", table) else { throw CancellationError() }
         #expect(records.map(\.timeToLive) == [600])

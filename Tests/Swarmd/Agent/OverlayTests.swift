@@ -61,12 +61,14 @@ struct OverlayTests {
             try await WorkerFixture.wait("the network to go") {
                 await fixture.engine.networks.values.map { $0["Name"]?.string } == ["docker_gwbridge"] ? true : nil
             }
-            // Its addresses were the engine's choice, and a network that needs them goes first.
+            // An overlap with any other network leaves it where it is.
+            let bridge = await Array(fixture.engine.networks.keys)
             await fixture.engine.fail(
                 "create network", .refuse(403, "invalid pool request: Pool overlaps with other one on this address space"))
-            #expect(try await fixture.overlay.endpoints(of: .sample(in: "other", "10.0.2.7/24"))?.count == 1)
-            #expect(
-                await Set(fixture.engine.networks.values.map { $0["Name"]?.string ?? "" }) == ["docker_gwbridge", "other"])
+            await #expect(throws: (any Error).self) {
+                try await fixture.overlay.endpoints(of: .sample(in: "other", "10.0.2.7/24"))
+            }
+            #expect(await Array(fixture.engine.networks.keys) == bridge)
         }
     }
 

@@ -29,27 +29,27 @@ import Testing
         return assignments
     }
 
-    private func faithful(isolated: Set<String> = []) -> DesiredNodeState {
+    private func desiredState(isolated: Set<String> = []) -> DesiredNodeState {
         var state = DesiredNodeState(role: .worker, renewsCertificate: false, managers: [:], roots: "")
-        (state.isFaithful, state.isolatedNodes) = (true, isolated)
+        state.isolatedNodes = isolated
         return state
     }
 
     @Test func `tasks that were assigned during an isolation return after it`() async throws {
         try await WorkerFixture.with(networks: plane) { fixture in
-            await fixture.worker.follow(faithful(isolated: [WorkerFixture.node]))
+            await fixture.worker.follow(desiredState(isolated: [WorkerFixture.node]))
             await fixture.worker.apply(assignments(isComplete: true))
             #expect(await plane.readyTasks == ["own"])
-            await fixture.worker.follow(faithful(isolated: ["second"]))
+            await fixture.worker.follow(desiredState(isolated: ["second"]))
             #expect(await plane.readyTasks == ["own", "third"])
-            await fixture.worker.follow(faithful())
+            await fixture.worker.follow(desiredState())
             #expect(await plane.readyTasks == ["own", "second", "third"])
         }
     }
 
     @Test func `the tasks of a silent leader return, even if an assignment came meanwhile`() async throws {
         try await WorkerFixture.with(networks: plane) { fixture in
-            await fixture.worker.follow(faithful())
+            await fixture.worker.follow(desiredState())
             await fixture.worker.apply(assignments(isComplete: true))
             await fixture.worker.avoid(silentLeader: "second")
             await fixture.worker.apply(assignments(isComplete: false))

@@ -30,18 +30,14 @@ struct WorkerTests {
         }
     }
 
-    @Test(arguments: [true, false])
-    func `only a faithful swarm rounds the grace period down`(isFaithful: Bool) async throws {
+    @Test func `the grace period is rounded down`() async throws {
         try await WorkerFixture.with { fixture in
-            var desired = DesiredNodeState(role: .worker, renewsCertificate: false, managers: [:], roots: "")
-            desired.isFaithful = isFaithful
-            await fixture.worker.follow(desired)
             let task = TaskRecord.sample { $0.stopGracePeriod = 500_000_000 }
             await fixture.assign(task, complete: true)
             _ = try await fixture.wait(for: task.id, .running)
             await fixture.assign(task.with(desired: .shutdown))
             _ = try await fixture.wait(for: task.id, .shutdown)
-            #expect(await fixture.engine.container(of: task.id)?.stopTimeout == (isFaithful ? "0" : nil))
+            #expect(await fixture.engine.container(of: task.id)?.stopTimeout == "0")
         }
     }
 

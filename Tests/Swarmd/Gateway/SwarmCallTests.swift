@@ -209,23 +209,6 @@ struct SwarmCallTests {
         }
     }
 
-    @Test func `a manager without its engine lists the nodes`() async throws {
-        try await GatewayFixture.with { gateway in
-            await gateway.backend.set(info: SwarmInfo(nodeID: "n1", localNodeState: "active"))
-            gateway.engine.stop()
-            try await blocking {
-                let client = try gateway.connect()
-                // Scripts wait for the engine like this.
-                #expect(try client.ask("GET", "/info")?.status == 503)
-                // `docker node ls`
-                #expect(try client.ask("GET", "/nodes")?.status == 200)
-                let info = try #require(try client.ask("GET", "/info"))
-                #expect(info.status == 200 && info.content.contains(#""NodeID":"n1""#))
-                #expect(try client.ask("GET", "/info")?.status == 503)
-            }
-        }
-    }
-
     @Test(arguments: [
         ("GET / HTTP/1.1\r\n\r\n", "HTTP/1.1 400 Bad Request"), ("nonsense\r\n\r\n", "HTTP/1.1 400 Bad Request"),
         ("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "HTTP/1.1 505 HTTP Version Not Supported"),

@@ -37,18 +37,6 @@ import Testing
         #expect(second == nil)
     }
 
-    @Test func `tasks without a log driver use the swarm's`() throws {
-        var (tracker, state) = (AssignmentTracker(), self.state)
-        state.cluster = try SwarmPlan(
-            JSONDecoder().decode(
-                SwarmInitRequest.self, from: Data(#"{"Spec":{"TaskDefaults":{"LogDriver":{"Name":"local"}}}}"#.utf8)),
-            now: Self.time
-        ).cluster
-        var other = task("b")
-        other.spec.logDriver = LogDriver(name: "none")
-        #expect(tracker.next([task("a"), other], in: state)?.tasks.map(\.spec.logDriver?.name) == ["local", "none"])
-    }
-
     @Test func `later messages contain only changes`() {
         var tracker = AssignmentTracker()
         _ = tracker.next([task("a")], in: state)

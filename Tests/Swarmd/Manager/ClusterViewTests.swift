@@ -40,8 +40,8 @@ import Testing
         for number in 0..<50 {
             #expect(try await makeAndAsk(fixture, "s\(number)").map(\.id) == ["t-s\(number)"])
             try await fixture.put(node(.down))
-            #expect(try await fixture.control.task("t-s\(number)").status.state == "orphaned")
-            #expect(try await fixture.control.services(counting: true).allSatisfy { $0.serviceStatus?.running == 0 })
+            #expect(try await fixture.control.task("t-s\(number)").status.state == "running")
+            #expect(try await fixture.control.nodes().map(\.status.state) == ["down"])
             try await fixture.put(node(.ready))
             #expect(try await fixture.control.task("s\(number).1.t-s\(number)").status.state == "running")
         }

@@ -12,7 +12,7 @@ import Testing
         let request = WireJoinRequest.with {
             $0.address = "127.0.0.1:2377"
             $0.peerAddress = "127.0.0.1:2380"
-            $0.versions = SupportedVersions.ofThisRelease.wire
+            $0.versions = .current
         }
         var attempts: [Node] = []
         for _ in 1...2 {

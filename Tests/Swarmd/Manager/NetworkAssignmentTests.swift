@@ -135,7 +135,7 @@ import Testing
         func report(_ key: UInt8) throws {
             let report = NodeReport(
                 description: .init(), isServing: false, tunnelKey: [UInt8](repeating: key, count: 32))
-            state.nodes["n2"]?.value.apply(try NodeReport(report.wire()), sender: nil)
+            state.nodes["n2"]?.value.apply(try NodeReport(report.wire), sender: nil)
             state.topology += 1
         }
         #expect(try keys().values.allSatisfy { $0 == nil })

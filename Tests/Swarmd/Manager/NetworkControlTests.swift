@@ -69,10 +69,10 @@ import Testing
         let back = try await control.network("back", verbose: false)
         #expect(back.ipam.config?.first?.subnet == "10.0.2.0/24" && back.labels == ["a": "b"])
         #expect([try await vni("front"), try await vni("wide"), try await vni("back")] == ["4097", "4098", "4099"])
-        // Subnets are reused at once, VNIs as late as possible.
+        // Both are reused as late as possible.
         try await control.removeNetwork("front")
         try await make("again")
-        #expect(try await control.network("again", verbose: false).ipam.config?.first?.subnet == "10.0.1.0/24")
+        #expect(try await control.network("again", verbose: false).ipam.config?.first?.subnet == "10.0.3.0/24")
         #expect(try await vni("again") == "4100")
     }
 

@@ -11,7 +11,7 @@ import Testing
 
     private func seconds(_ value: Double) -> ContinuousClock.Instant { start + .seconds(value) }
 
-    @Test func `a silent node is down after 4.5 seconds`() {
+    @Test func `with a short heartbeat period, a silent node is down after 4.5 seconds`() {
         let monitor = RegularlyCheckedMonitor(known: [], start: start)
         monitor.open("a", session: 1, now: start)
         monitor.open("b", session: 2, now: start)
@@ -36,9 +36,8 @@ import Testing
         #expect(monitor.isConnected("a") && !monitor.isConnected("b"))
     }
 
-    @Test(arguments: [nil, .seconds(1)] as [Duration?])
-    func `a node has more time if it closes its session for an upgrade`(period: Duration?) {
-        let monitor = RegularlyCheckedMonitor(known: [], start: start, heartbeatPeriod: period)
+    @Test func `a node has more time if it closes its session for an upgrade`() {
+        let monitor = RegularlyCheckedMonitor(known: [], start: start)
         for (session, id) in ["upgraded", "gone", "silent"].enumerated() {
             monitor.open(id, session: UInt64(session), now: start)
         }
@@ -93,6 +92,7 @@ import Testing
         for seed in 0..<2000 as Range<UInt64> {
             var random = SeededRandom(seed: seed)
             var monitor = NodeMonitor(known: [], timeouts: timeouts, now: start)
+            monitor.heartbeatPeriod = .milliseconds(500)
             var nodes = (0..<10).map { Simulated(id: "n\($0)") }
             var now = start
             var session: UInt64 = 0
@@ -118,9 +118,8 @@ import Testing
         }
     }
 
-    @Test func `with a heartbeat period, a node is silent first, and down after Docker's times`() {
+    @Test func `a node is silent first, and down after Docker's times`() {
         var monitor = NodeMonitor(known: ["absent"], timeouts: timeouts, now: start)
-        monitor.heartbeatPeriod = .seconds(5)
         for (session, id) in ["closed", "cut", "back"].enumerated() { monitor.open(id, session: UInt64(session), now: start) }
         monitor.close("closed", session: 0, now: start)
         var (silent, down): ([String: Double], [String: Double]) = ([:], [:])
@@ -135,7 +134,7 @@ import Testing
         #expect(down == ["closed": 15, "cut": 15, "absent": 30])
     }
 
-    @Test(arguments: [(5, 4, 15.0), (5, 5, 20), (5, 9, 20), (5, 10, 25), (30, 29, 90), (1, 4, 7)])
+    @Test(arguments: [(5, 4, 15.0), (5, 5, 20), (5, 9, 20), (5, 10, 25), (30, 29, 90), (1, 4, 8.5)])
     func `the periods count from the last heartbeat that Docker would have sent`(period: Int, lastMessage: Int, down: Double) {
         let monitor = RegularlyCheckedMonitor(known: [], start: start, heartbeatPeriod: .seconds(period))
         monitor.open("a", session: 1, now: start)
@@ -146,20 +145,17 @@ import Testing
         #expect(monitor.failures(from: Double(lastMessage), to: 130) == ["a": down])
     }
 
-    @Test(arguments: [nil, .seconds(5)] as [Duration?])
-    func `with a heartbeat period, an emulated node is silent as early as Docker's gossip notices it`(period: Duration?) {
+    @Test func `an emulated node is silent as early as Docker's gossip notices it`() {
         var monitor = NodeMonitor(known: [], timeouts: .emulated, now: start)
-        monitor.heartbeatPeriod = period
         for (session, id) in ["cut", "upgraded"].enumerated() { monitor.open(id, session: UInt64(session), now: start) }
         for id in ["cut", "upgraded"] { monitor.expect(.upgrade, of: id) }
         monitor.close("upgraded", session: 1, now: start)
         #expect(monitor.takeSilent(now: seconds(5.25)).isEmpty)
-        #expect(monitor.takeSilent(now: seconds(5.5)).map(\.id) == (period == nil ? [] : ["cut"]))
+        #expect(monitor.takeSilent(now: seconds(5.5)).map(\.id) == ["cut"])
     }
 
     @Test func `a node that has announced its stop is silent at once, until its next session`() {
         var monitor = NodeMonitor(known: [], timeouts: timeouts, now: start)
-        monitor.heartbeatPeriod = .seconds(5)
         monitor.open("a", session: 1, now: start)
         monitor.expect(.stop, of: "a")
         #expect(monitor.takeSilent(now: start).map(\.id) == ["a"])
@@ -175,7 +171,6 @@ import Testing
 
     @Test func `an announcement that arrives during the next session does not fail the node`() {
         var monitor = NodeMonitor(known: [], timeouts: timeouts, now: start)
-        monitor.heartbeatPeriod = .seconds(5)
         monitor.open("a", session: 2, now: start)
         monitor.expect(.stop, of: "a")
         var returns: [Double] = []
@@ -193,7 +188,7 @@ private final class RegularlyCheckedMonitor {
     private var monitor: NodeMonitor
     private let start: ContinuousClock.Instant
 
-    init(known: [String], start: ContinuousClock.Instant, heartbeatPeriod: Duration? = nil) {
+    init(known: [String], start: ContinuousClock.Instant, heartbeatPeriod: Duration = .milliseconds(500)) {
         monitor = NodeMonitor(known: known, timeouts: .standard, now: start)
         monitor.heartbeatPeriod = heartbeatPeriod
         self.start = start

@@ -174,16 +174,9 @@ import Testing
             spec.labels = nil
             spec.taskTemplate.container?.labels = [:]
             spec.taskTemplate.container?.command = []
-            spec.taskTemplate.container?.dns = ContainerSpec.DNSConfig()
-            spec.taskTemplate.logDriver = LogDriver()
-            spec.taskTemplate.container?.healthcheck = Healthcheck()
-            spec.taskTemplate.container?.privileges = ContainerSpec.Privileges()
             spec.taskTemplate.container?.isolation = "default"
             spec.taskTemplate.container?.mounts?[0].readOnly = false
-            spec.taskTemplate.container?.mounts?.reverse()
             spec.taskTemplate.container?.tty = false
-            spec.taskTemplate.placement = Placement(constraints: [], maxReplicas: 0)
-            spec.taskTemplate.resources = ResourceRequirements(limits: .init(nanoCPUs: 0), reservations: .init())
             spec.taskTemplate.forceUpdate = 0
             spec.endpoint?.ports?[0].publishMode = "ingress"
         }
@@ -194,7 +187,7 @@ import Testing
         #expect(!task.isCurrent(of: after, on: nil))
     }
 
-    @Test func `empty modes of a container get their defaults, and tasks without them stay`() async throws {
+    @Test func `empty modes of a container get their defaults`() async throws {
         var container = ContainerSpec(image: "busybox")
         container.privileges = .init(seccomp: .init(), appArmor: .init(mode: ""))
         container.mounts = [Mount(kind: "bind", source: "/a", target: "/a", bind: .init(nonRecursive: true))]
@@ -204,17 +197,6 @@ import Testing
         let stored = try #require(service.spec.taskTemplate.container)
         #expect(stored.privileges == .init(seccomp: .init(mode: "default"), appArmor: .init(mode: "default")))
         #expect(stored.mounts?.first?.bind?.propagation == "rprivate")
-        #expect(TaskSpec(container: stored).withoutEmptyObjects == spec.taskTemplate.withoutEmptyObjects)
-    }
-
-    @Test(arguments: [(LogDriver(name: "local", options: [:]), LogDriver(name: "local")), (LogDriver(name: ""), nil)])
-    func `tasks stay if an update leaves out the empty fields of a volume's driver`(sent: LogDriver, short: LogDriver?) {
-        let specs = [sent, short, LogDriver(name: "nfs")].map { driver in
-            var container = ContainerSpec(image: "busybox")
-            container.mounts = [Mount(kind: "volume", source: "data", target: "/data", volume: .init(driver: driver))]
-            return TaskSpec(container: container).withoutEmptyObjects
-        }
-        #expect(specs[0] == specs[1] && specs[0] != specs[2])
     }
 
     /// The spec of `docker service create busybox`, as recorded from Swarm mode's answer.

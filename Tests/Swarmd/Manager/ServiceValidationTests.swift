@@ -186,27 +186,17 @@ import Testing
             template(#""Resources":{"Limits":{"NanoCPUs":0,"MemoryBytes":4194304}}"#), named("a-_b"),
             container(#""Image":"a","Env":["{{.Foo}}=A","{{.Foo}}","A={{index .Service.Labels \"foo\"}}"]"#),
             container(#""Image":"a","Labels":{"a":"{{.Foo}}"},"Hostname":"{{.Task.Slot}}""#),
-            #"{"Name":"web","Labels":{"foo":"a"},"TaskTemplate":{"ContainerSpec":{"Image":"a","Env":["A={{.Service.Labels.foo}}"]}}}"#,
+            #"{"Name":"web","Labels":{"foo":"a"},"TaskTemplate":{"ContainerSpec":{"Image":"a","Env":["A={{index .Service.Labels \"foo\"}}"]}}}"#,
         ])
     func `everything that Swarm mode accepts is accepted`(json: String) async throws {
         #expect(try await Self.refused(json) == nil)
     }
 
-    /// Former releases would drop the limits when they change the service.
-    @Test func `swap limits require that all managers know them`() async throws {
+    @Test func `swap limits are stored`() async throws {
         let fixture = ControlFixture()
-        func create() async -> APIError? {
-            await refusal {
-                try await fixture.create("web") {
-                    $0.taskTemplate.resources = ResourceRequirements(limits: .init(memoryBytes: 64 << 20), swapBytes: -1)
-                }
-            }
+        try await fixture.create("web") {
+            $0.taskTemplate.resources = ResourceRequirements(limits: .init(memoryBytes: 64 << 20), swapBytes: -1)
         }
-        #expect(await create()?.message.contains("all managers") == true)
-        var transaction = Transaction()
-        try transaction.put(SwarmVersion(SwarmVersion.swapLimits))
-        try await fixture.objects.commit(transaction)
-        #expect(await create() == nil)
         #expect(try await fixture.control.service("web").spec.taskTemplate.resources?.swapBytes == -1)
     }
 

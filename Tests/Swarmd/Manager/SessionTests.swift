@@ -97,7 +97,7 @@ import Testing
         #expect(states == [.ready])
     }
 
-    @Test func `the leader waits for nodes that have announced an upgrade, or are too old to do so`() async {
+    @Test func `the leader waits for nodes that have announced an upgrade, or are of another release`() async {
         let start = ContinuousClock.now
         let instant = Mutex(start)
         let sessions = Sessions(known: [], timeouts: .standard) { instant.withLock { $0 } }
@@ -106,9 +106,8 @@ import Testing
         sessions.expect(.upgrade, of: "upgraded before")
         for node in ["announced", "old", "stopped", "upgraded before"] {
             let session = sessions.open(node, send: { _ in }) {}
-            var report = NodeReport(description: SwarmNode.Description(), isServing: false)
-            report.versions = node == "old" ? SupportedVersions(1, 1) : .ofThisRelease
-            sessions.recordReport(report, from: node, address: nil)
+            sessions.recordReport(NodeReport(description: SwarmNode.Description(), isServing: false), from: node, address: nil)
+            if node == "old" { sessions.recordOtherRelease(of: node) }
             if node == "announced" { sessions.expect(.upgrade, of: node) }
             sessions.close(node, session: session)
         }
@@ -117,9 +116,9 @@ import Testing
             sessions.check(at: Timestamp(nanoseconds: 0))
         }
         sessions.finish()
-        var failed: Set<String> = []
-        for await updates in sessions.updates { failed.formUnion(updates.filter { $0.state == .failed }.map(\.node)) }
-        #expect(failed == ["stopped", "upgraded before"])
+        var silent: Set<String> = []
+        for await updates in sessions.updates { silent.formUnion(updates.filter { $0.state == .silent }.map(\.node)) }
+        #expect(silent == ["stopped", "upgraded before"])
     }
 
     @Test func `a last report does not make a stopping node ready again`() async {
@@ -142,7 +141,7 @@ import Testing
         let session = sessions.open("a", send: { _ in }) {}
         let report = NodeReport(description: SwarmNode.Description(), isServing: false, failure: "no engine")
         sessions.recordReport(report, from: "a", address: nil)
-        for step in 1...40 {
+        for step in 1...80 {
             instant.withLock { $0 = start + NodeMonitor.checkInterval * step }
             sessions.check(at: Timestamp(nanoseconds: 0))
         }
@@ -178,8 +177,7 @@ import Testing
         }
         #expect(try heard { for node in ["a", "b", "new"] { open(node) } } == ["a", "b"])
         #expect(try heard { state.nodes["a"]?.value.state = .down } == [])
-        #expect(try heard { state.nodes["a"]?.value.isIsolated = true } == [])
-        #expect(try heard { state.cluster?.isFaithful = true } == ["a", "b"])
+        #expect(try heard { state.nodes["a"]?.value.isIsolated = true } == ["a", "b"])
         #expect(try heard { state.nodes["a"]?.value.isIsolated = nil } == ["a", "b"])
         #expect(try heard { state.nodes["a"]?.value.role = .manager } == ["a"])
         #expect(try heard { state.nodes["new"] = state.nodes["b"] } == ["new"])

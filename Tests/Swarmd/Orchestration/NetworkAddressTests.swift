@@ -13,13 +13,12 @@ import Testing
         var peers: [String: String] = [:]
         var now = Fixture.start
 
-        init(_ networks: [Network], nodes: Int = 2, isFaithful: Bool = false) {
+        init(_ networks: [Network], nodes: Int = 2) {
             var serial = 0
             leader = Orchestrator {
                 serial += 1
                 return "t\(serial)"
             }
-            leader.isFaithful = isFaithful
             for network in networks { leader.put(network) }
             for number in 1...nodes { leader.put(Fixture.node("n\(number)")) }
         }
@@ -63,8 +62,8 @@ import Testing
         harness.leader.put(service(2, "front"))
         harness.decide()
         #expect(harness.services["web"]?.endpoint?.virtualIPs == [.init(networkID: "front", address: "10.0.1.2/24")])
-        #expect(harness.addresses(in: "front") == ["10.0.1.3/24", "10.0.1.5/24"])
-        #expect(harness.peers == ["front/n1": "10.0.1.4/24", "front/n2": "10.0.1.6/24"])
+        #expect(harness.addresses(in: "front") == ["10.0.1.3/24", "10.0.1.4/24"])
+        #expect(harness.peers == ["front/n1": "10.0.1.5/24", "front/n2": "10.0.1.6/24"])
         #expect(harness.tasks.values.allSatisfy { $0.status.state == .assigned && $0.networks.first?.aliases == ["www"] })
     }
 
@@ -99,18 +98,13 @@ import Testing
 
     /// The gateway, the service and the node use three addresses of each subnet.
     @Test(arguments: [("10.0.1.0/29", 3), ("10.0.1.0/24", 251)])
-    func `tasks wait with an error when a network is full`(_ subnet: String, _ room: Int) throws {
+    func `tasks wait when a network is full`(_ subnet: String, _ room: Int) throws {
         var harness = Harness([Fixture.network("tiny", subnet)], nodes: 1)
         harness.leader.put(service(UInt64(room + 2), "tiny"))
         harness.decide()
-        let waiting = harness.tasks.values.filter { $0.status.state == .pending }
-        #expect(harness.tasks.values.count { $0.status.state == .assigned } == room && waiting.count == 2)
-        #expect(
-            waiting.allSatisfy {
-                $0.status.error
-                    == "could not find an available IP in network tiny (\(subnet)): use a network with a larger subnet"
-                    && $0.networks.isEmpty && $0.nodeID == nil
-            })
+        let waiting = harness.tasks.values.filter { $0.status.state == .new }
+        #expect(harness.tasks.values.count { $0.status.state == .assigned } == room && !waiting.isEmpty)
+        #expect(waiting.allSatisfy { $0.status.error.isEmpty && $0.networks.isEmpty && $0.nodeID == nil })
         // A task that ends makes room for another.
         let ended = try #require(harness.tasks.values.first { $0.status.state == .assigned })
         harness.end(ended.id, .failed)
@@ -129,7 +123,7 @@ import Testing
         harness.decide()
         #expect(harness.services["late"]?.allocationError?.hasPrefix("could not find an available IP") == true)
         let task = try #require(harness.tasks.values.first { $0.serviceID == "late" })
-        #expect(task.status.state == .pending && task.status.error == harness.services["late"]?.allocationError)
+        #expect(task.status.state == .new)
         var smaller = harness.services["web"] ?? service(4, "tiny")
         smaller.spec.mode = Fixture.replicated(1)
         smaller.specVersion += 1
@@ -143,14 +137,14 @@ import Testing
     }
 
     /// The subnet has six addresses: for the gateway, two services, the node, and two tasks.
-    @Test(arguments: [true, false], [1, 3] as [UInt64])
-    func `pending tasks hold their addresses`(isFaithful: Bool, pending: UInt64) throws {
-        var harness = Harness([Fixture.network("tiny", "10.0.1.0/29")], nodes: 1, isFaithful: isFaithful)
+    @Test(arguments: [1, 3] as [UInt64])
+    func `pending tasks hold their addresses`(pending: UInt64) throws {
+        var harness = Harness([Fixture.network("tiny", "10.0.1.0/29")], nodes: 1)
         var stuck = service(pending, "tiny")
         stuck.spec.taskTemplate.placement = Placement(constraints: ["node.labels.zone==none"])
         harness.leader.put(stuck)
         harness.decide()
-        #expect(harness.addresses(in: "tiny").count == (isFaithful ? Int(pending) : 0) && harness.peers.isEmpty)
+        #expect(harness.addresses(in: "tiny").count == Int(pending) && harness.peers.isEmpty)
 
         var late = Fixture.service("late", Fixture.replicated(1))
         late.spec.taskTemplate.networks = Fixture.attachments("tiny")
@@ -158,8 +152,7 @@ import Testing
         harness.decide()
         let task = try #require(harness.tasks.values.first { $0.serviceID == "late" })
         let isFull = pending == 3
-        #expect(task.status.state == (isFaithful && isFull ? .new : .assigned) && task.status.error.isEmpty)
-        #expect(harness.leader.kindnesses == (!isFaithful && isFull ? [.addressOfPendingTask] : []))
+        #expect(task.status.state == (isFull ? .new : .assigned) && task.status.error.isEmpty)
 
         stuck.isRemoved = true
         harness.leader.put(stuck)
@@ -167,8 +160,8 @@ import Testing
         #expect(harness.tasks.values.map(\.status.state) == [.assigned])
     }
 
-    @Test func `a faithful swarm rejects a task if the tasks have left no address for its node`() throws {
-        var harness = Harness([Fixture.network("tiny", "10.0.1.0/29")], nodes: 1, isFaithful: true)
+    @Test func `a task is rejected if the tasks have left no address for its node`() throws {
+        var harness = Harness([Fixture.network("tiny", "10.0.1.0/29")], nodes: 1)
         harness.leader.put(service(4, "tiny"))
         harness.decide()
         let states = harness.tasks.values.map(\.status.state).sorted()

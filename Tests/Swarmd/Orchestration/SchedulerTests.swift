@@ -236,6 +236,6 @@ import Testing
         #expect(confirmed.status.message == "scheduler confirmed task can run on preassigned node")
         #expect(
             scheduler.confirm(task("b"), now: Fixture.start)
-                == .impossible(task: "t-b", reason: "no suitable node (1 node not available for new tasks)"))
+                == .impossible(task: "t-b", reason: "1 node not available for new tasks"))
     }
 }

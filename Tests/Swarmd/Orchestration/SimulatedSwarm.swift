@@ -16,7 +16,6 @@ struct SimulatedSwarm {
     /// By network and node ID.
     private(set) var peers: [[String]: NetworkPeer] = [:]
     private var leader: Orchestrator
-    private let isFaithful: Bool
     /// Nodes that cannot report to the leader.
     private var isolated: Set<String> = []
     /// True if tasks never fail.
@@ -24,14 +23,12 @@ struct SimulatedSwarm {
     private(set) var violations: [String] = []
     private(set) var decisions = 0
     private var serial = 0
-    /// Services that have ever been updated with `start-first`, so that two tasks may run in a slot.
+    /// Services that have ever been updated with `start-first`, so that a task of each spec may run in a slot.
     private var startFirst: Set<String> = []
 
-    init(seed: UInt64, isFaithful: Bool = false) {
+    init(seed: UInt64) {
         random = SeededRandom(seed: seed)
-        self.isFaithful = isFaithful
         leader = Orchestrator(makeID: Self.ids(seed))
-        leader.isFaithful = isFaithful
     }
 
     private static func ids(_ seed: UInt64) -> () -> String {
@@ -121,7 +118,6 @@ struct SimulatedSwarm {
     mutating func changeLeader() {
         serial += 1
         leader = Orchestrator(makeID: Self.ids(UInt64(serial) << 20 ^ random.next()))
-        leader.isFaithful = isFaithful
         for network in networks.values.sorted(by: { $0.id < $1.id }) { leader.put(network) }
         for node in nodes.values.sorted(by: { $0.id < $1.id }) { leader.put(node) }
         for service in services.values.sorted(by: { $0.id < $1.id }) { leader.put(service) }
@@ -226,26 +222,25 @@ struct SimulatedSwarm {
         var ended: [String: Int] = [:]
         for task in tasks.values {
             let slot = "\(task.serviceID)/\(task.slot.map(String.init) ?? task.nodeID ?? "")"
-            if task.desiredState == .running { wanted[slot, default: 0] += 1 }
-            let keepsAllTasks = isFaithful && services[task.serviceID]?.spec.mode?.replicatedJob != nil
+            let spec = startFirst.contains(task.serviceID) ? "/\(task.specVersion)" : ""
+            if task.desiredState == .running { wanted[slot + spec, default: 0] += 1 }
+            let keepsAllTasks = services[task.serviceID]?.spec.mode?.replicatedJob != nil
             if task.desiredState > .complete, task.status.state.isTerminal, !keepsAllTasks { ended[slot, default: 0] += 1 }
         }
         for (slot, count) in wanted {
             let service = String(slot.prefix { $0 != "/" })
             guard services[service] != nil else { continue }
-            if count > (startFirst.contains(service) ? 2 : 1) { violations.append("\(count) tasks should run in slot \(slot)") }
+            if count > 1 { violations.append("\(count) tasks should run in slot \(slot)") }
         }
         for (slot, count) in ended where count > 6 { violations.append("\(count) ended tasks remain in slot \(slot)") }
     }
 
-    /// The tasks that should still run on a node that is down or drained. With `start-first`, one may wait for its replacement,
-    /// unless the swarm is faithful.
+    /// The tasks that should still run on a node that is down or drained.
     var strandedTasks: [String] {
         tasks.values.filter { task in
             guard task.desiredState <= .complete, !task.status.state.isTerminal, let node = task.nodeID.flatMap({ nodes[$0] })
             else { return false }
-            let mayWait = !isFaithful && services[task.serviceID]?.spec.updateConfig?.order == "start-first"
-            return node.state == .down || (node.spec.availability == "drain" && !mayWait)
+            return node.state == .down || node.spec.availability == "drain"
         }.map(\.id).sorted()
     }
 

@@ -9,16 +9,12 @@ import Testing
 /// SEEDS=5000` runs many.
 @Suite(.serialized) struct SimulationTests {
     @Test func `the swarm reaches its desired state after random events`() {
-        Seeds(40, of: "services").run { Self.simulate($0, isFaithful: false) }
+        Seeds(60, of: "services").run(Self.simulate)
     }
 
-    @Test func `a faithful swarm reaches its desired state after random events`() {
-        Seeds(20, of: "services of a faithful swarm").run { Self.simulate($0, isFaithful: true) }
-    }
-
-    private static func simulate(_ seed: UInt64, isFaithful: Bool) {
+    private static func simulate(_ seed: UInt64) {
         let hint = Seeds.hint(for: seed)
-        var swarm = SimulatedSwarm(seed: seed, isFaithful: isFaithful)
+        var swarm = SimulatedSwarm(seed: seed)
         var random = SeededRandom(seed: seed &* 31)
         for count in 0..<Int.random(in: 2...5, using: &random) {
             swarm.addNode(labels: ["zone": count % 2 == 0 ? "east" : "west"])
@@ -37,7 +33,7 @@ import Testing
         for id in swarm.nodes.keys { swarm.change(id) { $0.spec.availability = "active" } }
         if swarm.nodes.isEmpty { swarm.addNode(labels: ["zone": "east"]) }
         for _ in 0..<400 where !swarm.deviations.isEmpty { swarm.step(.seconds(2)) }
-        if isFaithful, swarm.hasForgottenTask {
+        if swarm.hasForgottenTask {
             swarm.changeLeader()
             for _ in 0..<400 where !swarm.deviations.isEmpty { swarm.step(.seconds(2)) }
         }

@@ -169,22 +169,12 @@ import Testing
         harness.wait(.seconds(60))
         harness.update { $0.updateConfig?.order = "stop-first" }
         #expect(harness.service.updateStatus?.state == "updating")
-        #expect(harness.wanted(.running).count == 2, "one at a time")
+        #expect(harness.wanted(.running).count == 1, "the slot with the pending task does not count as being updated")
         for _ in 0..<4 {
             harness.settle()
             harness.wait(.seconds(6))
         }
-        #expect(harness.wanted(.running).map { $0.spec.container?.hostname } == ["new", "new", "new"])
-        #expect(harness.wanted().count == 3 && harness.service.updateStatus?.state == "completed")
-    }
-
-    @Test func `scaling down keeps running tasks while others are replaced`() throws {
-        var harness = Self.harness(2, update: UpdateConfig(parallelism: 0, order: "start-first"))
-        harness.report(try #require(harness.wanted().first).id, .failed)
-        harness.update { $0.taskTemplate.container?.hostname = "new" }
-        let running = try #require(harness.wanted(.running).first)
-        harness.update { $0.mode = Fixture.replicated(1) }
-        #expect(harness.wanted(.running).map(\.id) == [running.id])
+        #expect(harness.wanted().map { $0.spec.container?.hostname } == ["new", "new", "new"])
     }
 
     @Test func `finished tasks run again only if their spec changes`() {
@@ -207,21 +197,12 @@ import Testing
         #expect(harness.wanted(.running).map(\.specVersion) == [2, 1])
     }
 
-    @Test func `tasks with a former placement stay when the credentials change`() {
+    @Test func `tasks with a former placement are replaced when the credentials change`() {
         var harness = Self.harness(2, RestartPolicy(condition: "none"))
         harness.update { $0.taskTemplate.placement = Placement(maxReplicas: 2) }
         harness.settle()
         harness.service.registryAuth = "new"
         harness.update { _ in }
-        harness.settle()
-        #expect(harness.wanted(.running).map(\.specVersion) == [1, 1])
-    }
-
-    @Test func `tasks with a former placement are replaced when the ports change`() {
-        var harness = Self.harness(2, RestartPolicy(condition: "none"))
-        harness.update { $0.taskTemplate.placement = Placement(maxReplicas: 2) }
-        harness.settle()
-        harness.update { $0.endpoint = EndpointSpec(ports: [PortConfig(target: 80, published: 8080, publishMode: "host")]) }
         harness.settle()
         #expect(harness.wanted(.running).map(\.specVersion) == [3, 3])
     }

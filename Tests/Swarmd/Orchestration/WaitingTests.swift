@@ -68,7 +68,7 @@ import Testing
         service.spec.taskTemplate.networks = Fixture.attachments("tiny")
         harness.orchestrator.put(service)
         harness.decide()
-        #expect(harness.wanted(.pending).count == 1)
+        #expect(harness.wanted(.assigned).count == 3)
         harness.orchestrator.put(Fixture.service("late", Fixture.replicated(1), template))
         harness.decide()
         #expect(harness.wanted(.assigned).contains { $0.serviceID == "late" })

@@ -16,9 +16,9 @@ import Testing
         try Message(serializedBytes: try message.serializedBytes() as [UInt8])
     }
 
-    private func transmitted(_ assignments: Assignments, _ format: MessageFormat = .typed) throws -> Assignments {
+    private func transmitted(_ assignments: Assignments) throws -> Assignments {
         var received = Assignments(isComplete: false)
-        for message in try assignments.wire(format) { try received.append(try transmitted(message)) }
+        for message in try assignments.wire() { try received.append(try transmitted(message)) }
         return received
     }
 
@@ -31,8 +31,7 @@ import Testing
                 container: SwarmTask.ContainerStatus(id: "c1", pid: 0, exitCode: 1),
                 ports: [PortConfig(transport: "tcp", target: 80, published: 32_768, publishMode: "host")]))
         for report in [plain, full] {
-            #expect(try TaskReport(transmitted(report.wire())) == report)
-            #expect(try TaskReport(transmitted(report.wire(.json))) == report)
+            #expect(try TaskReport(transmitted(report.wire)) == report)
         }
     }
 
@@ -54,18 +53,8 @@ import Testing
             tunnelKey: Array(1...32))
         let minimal = NodeReport(description: .init(), isServing: false)
         for report in [full, minimal] {
-            #expect(try NodeReport(transmitted(report.wire())) == report)
-            #expect(try NodeReport(transmitted(report.wire(.json))) == report)
+            #expect(try NodeReport(transmitted(report.wire)) == report)
         }
-    }
-
-    @Test func `the first release gets JSON, which is all that it reads`() throws {
-        let report = try NodeReport(description: .init(hostname: "n1"), isServing: false).wire(.json)
-        #expect(try JSONDecoder().decode(SwarmNode.Description.self, from: report.encodedDescription).hostname == "n1")
-        var assignments = Assignments(isComplete: true)
-        assignments.network = networkChanges
-        let networks = try assignments.wire(.json).flatMap(\.networks)
-        #expect(try networks.map { try JSONDecoder().decode(NetworkAssignment.self, from: $0) } == networkChanges.networks)
     }
 
     @Test func `a desired node state survives transmission`() throws {
@@ -131,7 +120,6 @@ import Testing
 
     @Test func `assignments survive transmission`() throws {
         #expect(try transmitted(assignments) == assignments)
-        #expect(try transmitted(assignments, .json) == assignments)
     }
 
     @Test func `unknown and oversized values are refused`() {
@@ -166,8 +154,7 @@ import Testing
 
     /// The report of a node that describes itself like this.
     private func reportOfNode(_ describe: (inout WireNodeDescription) -> Void) throws -> NodeReport {
-        let description = try WireNodeDescription.with(describe).serializedBytes() as Data
-        return try NodeReport(.with { $0.encodedDescription = description })
+        try NodeReport(.with { $0.node = .with(describe) })
     }
 
     @Test func `long and forged texts are cut and cleaned`() throws {

@@ -12,7 +12,7 @@ from pytest_swarmlab import CommandFailed, Watch, watch
 NO_HTTP, BAD_GATEWAY, OK = b"no HTTP\r\n", b"HTTP/1.0 502 Bad Gateway\r\n\r\n", b"HTTP/1.0 200 OK\r\n\r\nweb.1"
 
 
-def watched(answer: Callable[[int, bytes], bytes], *, strict: bool = False, host: str | None = None) -> Watch:
+def watched(answer: Callable[[int, bytes], bytes], *, host: str | None = None) -> Watch:
     """Watches a server for at least three requests. `answer` gets the number of a request and its text."""
     requests: list[bytes] = []
 
@@ -24,7 +24,7 @@ def watched(answer: Callable[[int, bytes], bytes], *, strict: bool = False, host
     with socketserver.TCPServer(("127.0.0.1", 0), Handler) as server, ThreadPoolExecutor() as threads:
         threads.submit(server.serve_forever, 0.01)
         try:
-            with Watch(f"http://127.0.0.1:{server.server_address[1]}/", every=0.01, timeout=60, strict=strict, host=host) as seen:
+            with Watch(f"http://127.0.0.1:{server.server_address[1]}/", every=0.01, timeout=60, host=host) as seen:
                 end = time.monotonic() + 60
                 while len(seen.answers) < 3 and time.monotonic() < end:
                     time.sleep(0.01)
@@ -38,7 +38,7 @@ def test_a_broken_answer_is_an_outage_and_the_watch_goes_on() -> None:
     assert [answer.status for answer in seen.answers[:3]] == [None, 502, 200]
     assert seen.answers[2].text == "web.1"
     assert 0 < seen.longest_outage < math.inf
-    assert seen.failures == seen.answers[:1]
+    assert seen.failures == seen.answers[:2]
 
 
 def test_an_outage_that_does_not_end_is_infinite(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -46,15 +46,14 @@ def test_an_outage_that_does_not_end_is_infinite(monkeypatch: pytest.MonkeyPatch
     assert watched(lambda number, _: OK if number == 1 else NO_HTTP).longest_outage == math.inf
 
 
-def test_errors_are_answers_unless_the_watch_is_strict() -> None:
-    assert watched(lambda *_: BAD_GATEWAY).longest_outage == 0
-    assert watched(lambda number, _: BAD_GATEWAY if number == 1 else OK, strict=True).longest_outage > 0
+def test_a_status_of_500_is_no_answer() -> None:
+    assert watched(lambda number, _: BAD_GATEWAY if number == 1 else OK).longest_outage > 0
 
 
-@pytest.mark.parametrize(("answer", "strict"), [(NO_HTTP, False), (BAD_GATEWAY, True), (b"HTTP/1.0 404 Not Found\r\n\r\n", True)])
-def test_a_watch_that_never_sees_the_service_fails(answer: bytes, strict: bool) -> None:
+@pytest.mark.parametrize("answer", [NO_HTTP, BAD_GATEWAY, b"HTTP/1.0 404 Not Found\r\n\r\n"])
+def test_a_watch_that_never_sees_the_service_fails(answer: bytes) -> None:
     with pytest.raises(CommandFailed, match="check the address"):
-        watched(lambda *_: answer, strict=strict)
+        watched(lambda *_: answer)
 
 
 def test_a_watch_can_name_a_host() -> None:

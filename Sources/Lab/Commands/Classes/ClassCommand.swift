@@ -9,7 +9,7 @@ struct ClassCommand: AsyncParsableCommand {
         discussion: "Students only need a browser. The instructor sees each student's progress.",
         subcommands: [
             ClassUp.self, ShowClass.self, OpenClass.self, PrintSheet.self, MoveStudents.self, ClassDown.self, ServeClass.self,
-            AdviseClass.self,
+
         ],
         defaultSubcommand: ShowClass.self)
 }
@@ -180,13 +180,4 @@ struct ClassDown: AsyncParsableCommand {
         }
         Terminal.print("The results are in \(file.path)")
     }
-}
-
-/// Tells the trainer's computer which machines suit this host.
-struct AdviseClass: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "advise", shouldDisplay: false)
-
-    @OptionGroup var options: LabOptions
-
-    func run() async throws { try await Advise.print(for: options) }
 }

@@ -142,7 +142,7 @@ struct ClassUp: AsyncParsableCommand {
     private func isLight(_ host: ClassHost, _ labs: [Topology]) async throws -> Bool {
         guard !light, !labs.contains(where: \.needsVirtualMachines) else { return light }
         let isWanted = LightMachines.areWanted(in: CommandContext.current.environment)
-        if isWanted != false, try await host.run("lab class advise", within: .seconds(120)) == "light" || isWanted == true {
+        if isWanted != false, try await host.run("lab advise", within: .seconds(120)) == "light" || isWanted == true {
             Terminal.print(
                 "\(host.name) gets virtual machines. Light ones are faster, but a student can become root of the host there: only --light chooses them."
             )

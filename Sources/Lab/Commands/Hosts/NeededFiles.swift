@@ -1,4 +1,5 @@
 import Foundation
+import LabCompose
 import LabCore
 import LabHosts
 
@@ -14,7 +15,16 @@ struct NeededFiles {
         self.host = host
     }
 
-    var all: [URL] { ofLab + ofStacks }
+    var all: [URL] { ofLab + stacks.flatMap { NamedFiles.ofStack($0) + NamedFiles.ofBuilds($0) } }
+
+    /// The variables of this shell that the stacks of the command and of the lab's steps read.
+    var variables: StackVariables {
+        var stacks = stacks
+        if use.placement == .creating, let found = lab {
+            stacks += found.topology.steps.map(NamedFiles(of: found.topology, file: found.file).stackFiles)
+        }
+        return StackVariables(of: stacks, environment: CommandContext.current.environment)
+    }
 
     private var ofLab: [URL] {
         if case .trying = use.placement { return [] }
@@ -36,10 +46,10 @@ struct NeededFiles {
     }
 
     /// A command may read several stacks, each from one or more files.
-    private var ofStacks: [URL] {
+    private var stacks: [[URL]] {
         let files = use.reads.compactMap(\.self).filter { $0.contains(#/(?i)\.ya?ml$/#) }.map { URL(filePath: $0).absoluteURL }
         var stacks = [files] + files.map { [$0] }
         if case .trying(let own) = use.placement { stacks.append(own.map { URL(filePath: $0).absoluteURL }) }
-        return stacks.flatMap(NamedFiles.ofStack)
+        return stacks
     }
 }

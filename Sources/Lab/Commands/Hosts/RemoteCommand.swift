@@ -64,8 +64,9 @@ struct RemoteCommand {
 
     private func prepare(_ words: [String], alsoReading archives: [String] = []) async throws -> RemoteLab.Call {
         let reads = ([use.lab] + use.reads).compactMap(\.self) + archives + options.sending.send
-        let needed = NeededFiles(of: use, options: options, on: connection.host).all
-        return try await lab.prepare(words, reads: reads, needed: needed, writes: use.writes.compactMap(\.self))
+        let needed = NeededFiles(of: use, options: options, on: connection.host)
+        return try await lab.prepare(
+            words, reads: reads, needed: needed.all, writes: use.writes.compactMap(\.self), variables: needed.variables.values)
     }
 
     private func runInTerminal() async throws -> Int32 {

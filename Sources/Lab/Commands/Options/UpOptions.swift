@@ -9,7 +9,7 @@ import MachineModel
 struct UpOptions: ParsableArguments {
     @Option(
         help:
-            "Orchestrator of the swarm: \(Orchestrator.allCases.map(\.rawValue).joined(separator: " or ")). (default: as in the lab file)"
+            "Orchestrator of the swarm: \(Orchestrator.allCases.map(\.rawValue).joined(separator: " or ")). (default: as in the lab file; else engine for tests where it can run, and swarmd)"
     )
     var orchestrator: Orchestrator?
 
@@ -22,7 +22,7 @@ struct UpOptions: ParsableArguments {
     @ArgumentParser.Flag(
         inversion: .prefixedNo,
         help: """
-            Make swarmd fail where Docker's Swarm mode fails, and as slowly. ($MACHINE_FAITHFUL; default: as in the lab file, and on for lab try)
+            Keep Docker's timeouts for lost nodes and leaders. --no-faithful shortens them. ($MACHINE_FAITHFUL; default: as in the lab file, or else on)
             """)
     var faithful: Bool?
 
@@ -56,10 +56,12 @@ struct UpOptions: ParsableArguments {
 
     var engines: VariantList<EngineSource> { .init(option: "--engine-version", noun: "versions", text: engineVersion) }
 
-    /// Also reads `docker-machine`'s variable, so that one setting applies to both programs.
-    var isLight: Bool { light || LightMachines.areWanted(in: ProcessInfo.processInfo.environment) == true }
+    var isLight: Bool { light || Self.wantsLightMachines }
 
-    /// Nil if the lab decides. The variable can only turn it on, because labs set it for their steps in any case.
+    /// Reads `docker-machine`'s variable, so that one setting applies to both programs.
+    static var wantsLightMachines: Bool { LightMachines.areWanted(in: ProcessInfo.processInfo.environment) == true }
+
+    /// Nil if the lab decides. The variable can only turn it on.
     var isFaithful: Bool? { faithful ?? (Self.wantsFaithfulSwarms ? true : nil) }
 
     static var wantsFaithfulSwarms: Bool {

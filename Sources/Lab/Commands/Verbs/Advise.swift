@@ -10,9 +10,7 @@ struct Advise: AsyncParsableCommand {
 
     @OptionGroup var options: LabOptions
 
-    func run() async throws { try await Self.print(for: options) }
-
-    static func print(for options: LabOptions) async throws {
+    func run() async throws {
         Terminal.print(try await options.fleet().shouldBeLight() ? "light" : "virtual")
     }
 }

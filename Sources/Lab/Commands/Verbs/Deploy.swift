@@ -42,6 +42,7 @@ struct Deploy: ReportingVerb {
         let status = try await StackDeployment(lab, stack: stack, timeout: timeout?.duration ?? .seconds(300)).run()
         progress.finish()
         try await status.print(in: lab, refusalsSince: status.isComplete ? nil : start)
+        if let advice = status.productionAdvice { Terminal.print(advice) }
         return status.reports
     }
 }

@@ -125,6 +125,8 @@ struct Run: LabVerb {
         }
     }
 
+    private var isTest: Bool { !command.isEmpty || !each.isEmpty }
+
     /// The pattern for the steps that run. Variants need the steps before theirs.
     private var selection: String? { variants ? nil : step }
 
@@ -155,8 +157,14 @@ struct Run: LabVerb {
         let isUp = try options.store.load(topology.name) != nil
         var up = up
         // A test gets only what its own command line and the lab file allow.
-        if up.network.allow.isEmpty, !command.isEmpty || !each.isEmpty { up.network.allow = ["none"] }
-        if !isUp, !topology.namesOrchestrator { up.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator() }
+        if up.network.allow.isEmpty, isTest { up.network.allow = ["none"] }
+        if !isUp, !topology.namesOrchestrator, up.orchestrator == nil {
+            up.orchestrator = try UpOptions.testOrchestrator()
+            // A cloud image has its own choice.
+            if isTest, systems.system == nil, !topology.prefersEngine, up.orchestrator == nil {
+                up.orchestrator = .forTests(onLightMachines: up.isLight)
+            }
+        }
         guard let (option, _) = try list() else {
             return try finish([await run(with: up, system: systems.list.only(), after: [])])
         }
@@ -215,6 +223,9 @@ struct Run: LabVerb {
         let stream = format == .json ? CommandContext.Stream.errors : .output
         let printer = ProgressPrinter(file: try options.find(lab).file.shownPath, stream: stream)
         return try await options.withLockedLab(lab, up: up, system: system, progress: printer) { workspace, progress in
+            if isTest, case let topology = workspace.topology, !topology.members.isEmpty {
+                progress(.note(topology.orchestrator.timingNote(isFaithful: topology.isFaithful, isLight: topology.isLight)))
+            }
             var runner = LabRunner.Options(
                 continues: continues, only: try selection.map { try Pattern($0) }, timeout: timeout?.duration,
                 createsCheckpoints: checkpointSteps, failures: failures, scripts: scripts)
@@ -243,7 +254,6 @@ struct Run: LabVerb {
                     "Rewind to a step with: \(workspace.command("rewind")) \(last.name); "
                         + "continue the run from there with: \(workspace.command("run")) --from \(last.name)\n", to: stream)
             }
-            if let note = report.kindnesses.note { Terminal.write(note, to: .errors) }
             return report
         }
     }

@@ -10,11 +10,11 @@ struct Try: LabVerb {
     static let configuration = CommandConfiguration(
         abstract: "Run a Compose file on a swarm of its own, and report whether every service starts.",
         discussion: """
-            Creates a manager and two workers, loads the images that are on this host, deploys the file as a stack, and removes \
+            Creates a manager and two workers, builds and loads your images, deploys the file as a stack, and removes \
             everything afterwards. The machines reach no server outside of the swarm, unless --allow names it. Exit status: 0 if all services run, 1 if not, 2 if the file cannot be deployed.
 
             With --survive, the swarm has three managers, and the exit status is also 1 if a service never comes back, loses its data \
-            or an acknowledged write, or exceeds --max-outage.
+            or an acknowledged write, or exceeds --max-outage, and 2 if a trial cannot be judged.
             """)
 
     @OptionGroup var options: LabOptions
@@ -93,6 +93,8 @@ struct Try: LabVerb {
             guard !lab.isTemporary else { return }
             Terminal.print("The swarm stays up. See it with \(lab.command("open")), and remove it with \(lab.command("down"))")
         }
+        progress.finish()
+        if let advice = status.productionAdvice { Terminal.print(advice) }
         if !status.isComplete { throw ExitCode(1) }
     }
 
@@ -104,7 +106,7 @@ struct Try: LabVerb {
         var settings = try survival.settings()
         (settings.managers, settings.workers, settings.chosenTimeout) = (managers, workers, timeout?.duration)
         settings.commandLine = survival.shown(Array(CommandLine.arguments.dropFirst()))
-        let former = survival.from.isEmpty ? nil : try Self.stack(of: survival.from, name: stack.name)
+        let former = survival.from.isEmpty ? nil : try Self.stack(of: survival.from, name: stack.name).withBuildsApart
         let supply = try supply(for: [stack] + [former].compactMap(\.self))
         settings.supply = supply
         settings.former = former.map { (supply.applied(to: $0), survival.from.map { URL(filePath: $0) }) }
@@ -116,6 +118,7 @@ struct Try: LabVerb {
         )
         let stream = survival.format == .json ? CommandContext.Stream.errors : .output
         var exitStatus: Int32 = 1
+        var advice: String?
         try await run.run { status, lab in
             progress.finish()
             try await status.print(in: lab, refusalsSince: .distantPast, to: stream)
@@ -129,7 +132,10 @@ struct Try: LabVerb {
             if let summary { try GitHubReport.append(report.markdown, to: summary) }
             for line in try output.write(report) { Terminal.print(line, to: stream) }
             exitStatus = report.exitStatus
+            advice = report.productionAdvice
         }
+        progress.finish()
+        if let advice { Terminal.print(advice, to: stream) }
         if exitStatus != 0 { throw ExitCode(exitStatus) }
     }
 

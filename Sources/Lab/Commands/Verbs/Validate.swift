@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import LabCore
 import LabFile
+import MachineModel
 
 struct Validate: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -19,6 +20,10 @@ struct Validate: AsyncParsableCommand {
     @Argument(help: "The lab file.", completion: .file(extensions: ["yaml", "yml"]))
     var file: String?
 
+    private static func orchestratorOfTests(in lab: Topology) -> Orchestrator {
+        lab.prefersEngine ? .engine : .forTests(onLightMachines: UpOptions.wantsLightMachines)
+    }
+
     func run() async throws {
         let testOrchestrator = try UpOptions.testOrchestrator()
         let found: LabLocator.Found
@@ -33,7 +38,7 @@ struct Validate: AsyncParsableCommand {
         }
         guard format == .text else {
             let lab = found.topology
-            let orchestrator = lab.namesOrchestrator ? lab.orchestrator : testOrchestrator ?? lab.orchestrator
+            let orchestrator = lab.namesOrchestrator ? lab.orchestrator : testOrchestrator ?? Self.orchestratorOfTests(in: lab)
             return Terminal.print(
                 #"{"name": "\#(lab.name)", "steps": \#(lab.steps.count), "strict": \#(lab.isStrict), "#
                     + #""faithful": \#(lab.isFaithful || UpOptions.wantsFaithfulSwarms), "testOrchestrator": "\#(orchestrator.rawValue)"}"#

@@ -10,7 +10,7 @@ struct AbsentEngine: SwarmClient {
     func availability() async throws -> String? { "inactive" }
     func follow(_ changed: @escaping @Sendable () -> Void) async throws { try await Task.sleep(for: .seconds(86400)) }
 
-    func initialize(advertise: String, listen: String) async throws { throw refusal }
+    func initialize(advertise: String, listen: String, spec: SwarmSpec?) async throws { throw refusal }
     func join(token: String, managers: [String], advertise: String, listen: String) async throws { throw refusal }
     func leave(force: Bool) async throws { throw refusal }
     func joinTokens() async throws -> Swarm.JoinTokens { throw refusal }

@@ -12,8 +12,8 @@ struct EngineSwarm: SwarmClient {
     func info() async throws -> SwarmInfo { try await engine.info().swarm }
     func availability() async throws -> String? { try await engine.ping(timeout: .seconds(60)) }
 
-    func initialize(advertise: String, listen: String) async throws {
-        _ = try await engine.initializeSwarm(advertise: advertise, listen: listen)
+    func initialize(advertise: String, listen: String, spec: SwarmSpec?) async throws {
+        _ = try await engine.initializeSwarm(advertise: advertise, listen: listen, spec: spec)
     }
 
     func join(token: String, managers: [String], advertise: String, listen: String) async throws {

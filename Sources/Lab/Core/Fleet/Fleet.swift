@@ -36,8 +36,8 @@ public protocol Fleet: Sendable {
     /// Returns the running machines whose swarmd differs from the one on this host.
     func withOtherSwarmd(among names: [String]) async -> [String]
 
-    /// Replaces a machine's swarmd by the one on this host. If that one does not start, the machine continues with its own.
-    func updateSwarmd(_ name: String) async throws
+    /// Replaces swarmd in machines together by the one on this host. If that one does not start, a machine continues with its own.
+    func updateSwarmd(_ names: [String]) async throws
 
     /// Changes the engine of a running machine, and returns its version. If it does not start, the machine continues with its own.
     func changeEngine(of name: String, to engine: EngineSource) async throws -> String

@@ -57,7 +57,7 @@ public struct LibvirtFleet: Fleet {
 
     public func withOtherSwarmd(among names: [String]) async -> [String] { await machines.withOtherSwarmd(among: names) }
 
-    public func updateSwarmd(_ name: String) async throws { try await machines.machine(name).updateSwarmd { _ in } }
+    public func updateSwarmd(_ names: [String]) async throws { try await machines.updateSwarmd(together: names) { _ in } }
 
     public func changeEngine(of name: String, to engine: EngineSource) async throws -> String {
         try await machines.machine(name).changeEngine(to: engine) { _ in }

@@ -7,7 +7,7 @@ public protocol SwarmClient: Sendable {
     /// Returns `active/manager`, `active/worker`, `inactive` or another state. Takes an emulated machine a tenth of the time of ``info()``.
     func availability() async throws -> String?
     /// Starts a new swarm. Addresses are `HOST` or `HOST:PORT`.
-    func initialize(advertise: String, listen: String) async throws
+    func initialize(advertise: String, listen: String, spec: SwarmSpec?) async throws
     /// Joins a swarm through any of `managers` (`HOST:PORT`).
     func join(token: String, managers: [String], advertise: String, listen: String) async throws
     func leave(force: Bool) async throws

@@ -74,7 +74,7 @@ public struct LabUp: Sendable {
         state.replaceSource(by: lab.source)
         state.orchestrator = lab.topology.orchestrator
         state.isLight = lab.topology.isLight
-        state.isFaithful = lab.topology.isFaithful
+        state.hasShortTimers = !lab.topology.isFaithful
         state.engineVersion = lab.topology.engine?.argument
         state.system = lab.topology.system?.argument
         state.seed = lab.topology.seed
@@ -119,24 +119,21 @@ public struct LabUp: Sendable {
         }
     }
 
-    /// Updates swarmd on one machine after the other, so that the swarm keeps its quorum and its services.
+    /// Gives all machines this computer's swarmd, and waits until their swarm is back.
     private func updateSwarmd() async throws -> [String] {
         let outdated = await lab.fleet.withOtherSwarmd(among: lab.topology.machines.map(\.name))
         guard !outdated.isEmpty else { return [] }
         let health = try await SwarmHealth.capture(lab)
-        var updated: [String] = []
-        for name in outdated {
-            lab.events(.machine(name, "updating swarmd"))
-            do { try await lab.fleet.updateSwarmd(name) } catch {
-                try Task.checkCancellation()
-                lab.events(.machineFailed(name, "keeps its version of swarmd: \(error)"))
-                continue
-            }
-            updated.append(name)
-            lab.events(.machineDone(name, "updated swarmd"))
-            try await SwarmRecovery(lab, timeout: options.timeout).wait(for: health)
+        for name in outdated { lab.events(.machine(name, "updating swarmd")) }
+        do { try await lab.fleet.updateSwarmd(outdated) } catch {
+            try Task.checkCancellation()
+            throw LabError(
+                "cannot update swarmd, which all nodes of a swarm need in the same release: \(error)\n"
+                    + "The containers keep running. Repeat \(lab.command("up")) when that is repaired")
         }
-        return updated
+        for name in outdated { lab.events(.machineDone(name, "updated swarmd")) }
+        try await SwarmRecovery(lab, timeout: options.timeout).wait(for: health)
+        return outdated
     }
 
     /// Refuses to use existing machines that do not belong to this lab.
@@ -159,10 +156,11 @@ public struct LabUp: Sendable {
                 "lab \"\(lab.name)\" is up with orchestrator \(before.orchestrator.rawValue), which existing machines cannot change; "
                     + "take it down first (\(lab.command("down"))), or use --orchestrator \(before.orchestrator.rawValue)")
         }
-        if let before, before.isFaithful != lab.topology.isFaithful, wanted == .swarmd, !owned.isEmpty {
+        if let before, before.hasShortTimers == lab.topology.isFaithful, !owned.isEmpty {
             throw LabError(
-                "lab \"\(lab.name)\" is up with a swarm that is \(before.isFaithful ? "" : "not ")faithful, which existing machines cannot "
-                    + "change; take it down first (\(lab.command("down"))), or use --\(before.isFaithful ? "" : "no-")faithful")
+                "lab \"\(lab.name)\" is up with a swarm that is \(before.hasShortTimers ? "not " : "")faithful, which existing machines "
+                    + "cannot change; take it down first (\(lab.command("down"))), or use --\(before.hasShortTimers ? "no-" : "")faithful"
+            )
         }
         let existing = Set(present.filter { $0.state != nil }.map(\.name))
         if !lab.topology.machines.allSatisfy({ existing.contains($0.name) }) { try lab.fleet.check(wanted) }

@@ -176,8 +176,9 @@ struct SwarmFormation: Sendable {
         }
         lab.events(.machine(first.machine.name, "starting the swarm"))
         do {
-            try await first.control.initialize(advertise: "\(first.address):\(Self.port)", listen: "0.0.0.0:\(Self.port)")
-        } catch let error as APIError where error.message.contains("error updating cluster settings") {
+            try await first.control.initialize(
+                advertise: "\(first.address):\(Self.port)", listen: "0.0.0.0:\(Self.port)", spec: spec)
+        } catch let error as APIError where spec == nil && error.message.contains("error updating cluster settings") {
             // On a busy host, Docker's five seconds for the settings pass. The swarm exists by then, and needs none.
         } catch let error as EngineUnreachable {
             throw LabError(
@@ -188,6 +189,18 @@ struct SwarmFormation: Sendable {
         changes.append("\(first.machine.name) started the swarm")
         lab.events(.machineDone(first.machine.name, "started the swarm"))
         return members[index]
+    }
+
+    /// The short timers of a lab that is not faithful. On an emulated processor, Docker's own nodes would miss them.
+    private var spec: SwarmSpec? {
+        let topology = lab.topology
+        guard !topology.isFaithful, topology.orchestrator == .swarmd || topology.isLight || lab.fleet.processor != nil else {
+            return nil
+        }
+        var spec = SwarmSpec()
+        spec.dispatcher = SwarmSpec.Dispatcher(heartbeatPeriod: 1_000_000_000)
+        spec.raft = SwarmSpec.Raft(electionTick: 3)
+        return spec
     }
 
     private func leaveOtherSwarms(
@@ -355,6 +368,6 @@ extension TopologyMachine {
 }
 
 extension SwarmInfo {
-    /// True on a manager that has read the swarm. In a faithful swarm, `controlAvailable` is also true without a quorum.
+    /// True on a manager that has read the swarm. `controlAvailable` is also true without a quorum.
     var servesSwarm: Bool { controlAvailable && cluster != nil }
 }

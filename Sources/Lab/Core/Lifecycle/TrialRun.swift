@@ -13,6 +13,7 @@ package struct TrialRun: Sendable {
     let fleet: @Sendable (MachineStore) async throws -> any Fleet
     package var events: LabEvents
     package var keepsSwarm = false
+    /// Nil for that of a swarm that was kept, or else that of tests.
     package var orchestrator: Orchestrator?
     package var isLight = false
     /// Nil for a faithful swarm, unless another one was kept.
@@ -42,6 +43,7 @@ package struct TrialRun: Sendable {
             let topology = lab.topology
             events(.note(topology.orchestrator.timingNote(isFaithful: topology.isFaithful, isLight: topology.isLight)))
             try await lab.checkFileServers(of: stack)
+            let stack = try await ImageBuild(events: events).run(stack)
             _ = try await LabUp(lab, options: up).run()
             let status = try await StackDeployment(lab, stack: stack, timeout: timeout).run(anew: wasUp)
             try await report(status, lab)
@@ -69,12 +71,13 @@ package struct TrialRun: Sendable {
             machines.removeIfUnused()
         }
         let store = LabStore(root: machines.root)
+        let kept = try store.load(name)
         var lab = try Workspace(
             .init(topology: topology, file: file.absoluteURL, source: source, warnings: []), fleet: await fleet(machines),
-            store: store, orchestrator: orchestrator, isLight: isLight,
-            isFaithful: isFaithful ?? store.load(name)?.isFaithful ?? true, engine: engine, events: events)
+            store: store, orchestrator: orchestrator ?? kept?.orchestrator ?? .forTests(onLightMachines: isLight),
+            isLight: isLight, isFaithful: isFaithful ?? (kept?.hasShortTimers != true), engine: engine, events: events)
         lab.allowedByOption = allowed
-        let wasUp = try lab.store.load(lab.name) != nil
+        let wasUp = kept != nil
         lab.isTemporary = !keepsSwarm && !wasUp
         let down = LabDown(lab.name, fleet: lab.fleet, store: lab.store)
         let result: Result

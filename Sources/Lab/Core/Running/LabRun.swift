@@ -52,18 +52,20 @@ public struct LabRun: Sendable {
         var runner = options.runner
         if let from = options.from {
             runner.from = try await rewind(to: from)
+            try LabReset(lab).record(hasRunTests: false)
         } else {
             try await checkStepsCanCreate()
             let summary = try await LabUp(lab, options: options.up).run()
             if !wasUp || !summary.isNothing { lab.events(.note("Lab \"\(lab.name)\" is up")) }
             if options.runner.createsCheckpoints { try await removeStepCheckpoints() }
+            let isTest = runner.command != nil || !runner.scripts.isEmpty
+            if isTest, wasUp || options.keepsLab { try await LabReset(lab).prepareBeforeSteps() }
         }
         var report: RunReport
         do {
             report = try await LabRunner(lab, options: runner).run()
             report.engineVersion = lab.topology.engine?.description
             report.system = lab.topology.system?.description
-            if !report.interrupted { report.kindnesses = await Kindnesses(of: lab) }
             try finished(report)
         } catch {
             try await takeDown(wasUp)

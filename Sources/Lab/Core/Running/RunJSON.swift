@@ -49,7 +49,6 @@ public enum RunJSON {
         var errors: Int
         var skipped: Int
         var seconds: Double
-        var differences: [String]?
     }
 
     /// Returns nil for events that only concern people.
@@ -81,8 +80,7 @@ public enum RunJSON {
                 system: report.system,
                 result: report.interrupted ? "interrupted" : report.exitStatus == 0 ? "passed" : "failed",
                 exitStatus: report.exitStatus, steps: report.results.count, passed: report.passed, failed: report.failed,
-                errors: report.errors, skipped: report.skipped, seconds: report.duration.roundedSeconds,
-                differences: report.kindnesses.cases.isEmpty ? nil : report.kindnesses.cases))
+                errors: report.errors, skipped: report.skipped, seconds: report.duration.roundedSeconds))
     }
 
     private static func encoded(_ value: some Encodable) -> String {

@@ -13,7 +13,6 @@ public struct RunReport: Sendable, Equatable {
     public var engineVersion: String?
     /// The value of `--system`.
     public var system: String?
-    public var kindnesses = Kindnesses()
 
     public init(
         lab: String, orchestrator: Orchestrator = .swarmd, started: Date = Date(), duration: Duration = .zero,

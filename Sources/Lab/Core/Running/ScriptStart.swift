@@ -25,7 +25,8 @@ struct ScriptStart: Sendable {
         defer { isUsed = true }
         do {
             if isUsed { return try await .forTests(of: lab, content: LabReset(lab.quiet).run().position.session) }
-            if !isLast { try await LabReset(lab).prepare(at: position) }
+            // A later run needs the checkpoint of a lab that stays up.
+            if !isLast || !lab.isTemporary { try await LabReset(lab).prepare(at: position) }
             return try await .forTests(of: lab, content: position.session)
         } catch {
             try Task.checkCancellation()

@@ -121,7 +121,7 @@ struct StepRunner: Sendable {
                     try step.expect.mismatches(attempt.outcome, fill)
                 }
             }
-            if topology.isStrict, attempt.mismatches.isEmpty, attempt.outcome.statuses.contains(127),
+            if !topology.isImported, attempt.mismatches.isEmpty, attempt.outcome.lacksProgram,
                 !step.expect.expectsMissingProgram
             {
                 attempt.mismatches = [
@@ -178,7 +178,9 @@ struct StepRunner: Sendable {
         case .deploy(let files, let name):
             attempt.command = "lab deploy \(topology.name) \(files.map { "-c \($0)" }.joined(separator: " "))"
             let stack = try lab.stack(files, name: name, environment: try await session.variables(with: fleet))
-            attempt.mismatches = try await StackDeployment(lab, stack: stack, timeout: timeout(of: step)).run().mismatches
+            let status = try await StackDeployment(lab, stack: stack, timeout: timeout(of: step)).run()
+            if let advice = status.productionAdvice { lab.events(.note(advice)) }
+            attempt.mismatches = status.mismatches
             guard attempt.mismatches.isEmpty else { return }
         case .upgrade(let upgrade):
             attempt.command =
@@ -190,7 +192,7 @@ struct StepRunner: Sendable {
         case .fault(let fault):
             // A learner may have ended the fault, or may have read for longer than it lasts.
             let mayHaveEnded = !isUninterrupted && topology.isLesson && step.exercise == nil && !step.isProof
-            if topology.isStrict, fault.verb == .heal, !mayHaveEnded, try !FaultList(lab).hasFault(on: fault.machines) {
+            if fault.verb == .heal, !mayHaveEnded, try !FaultList(lab).hasFault(on: fault.machines) {
                 attempt.mismatches = [Mismatch(expected: "a fault to heal", actual: "none is in force: give it a longer \"for\"")]
                 return
             }

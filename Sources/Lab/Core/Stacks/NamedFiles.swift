@@ -17,7 +17,7 @@ public struct NamedFiles: Sendable {
 
     /// The lab file, and everything that its machines, steps and texts need.
     public var all: [URL] {
-        let ofSteps = topology.steps.flatMap { ofStack(in: $0) + ofCommands(in: $0) }
+        let ofSteps = topology.steps.flatMap { ofStack(in: $0) + Self.ofBuilds(stackFiles(of: $0)) + ofCommands(in: $0) }
         let ofWrites =
             topology.writes.map { $0.place == .host ? Self.inCommand("\($0.write) \($0.read)", folder: folder) : [] } ?? []
         let archives = topology.images.map(folder.resolving).filter(\.isFile)
@@ -37,9 +37,12 @@ public struct NamedFiles: Sendable {
     }
 
     /// Returns the Compose files that a step deploys, with the files that they name.
-    func ofStack(in step: Step) -> [URL] {
+    func ofStack(in step: Step) -> [URL] { Self.ofStack(stackFiles(of: step)) }
+
+    /// Returns the Compose files that a step deploys.
+    package func stackFiles(of step: Step) -> [URL] {
         guard case .deploy(let files, _) = step.action else { return [] }
-        return Self.ofStack(files.map(folder.resolving))
+        return files.map(folder.resolving)
     }
 
     /// Returns the files that a step names in its commands on the host, and the engine that it installs.
@@ -55,6 +58,12 @@ public struct NamedFiles: Sendable {
         guard let first = files.first else { return [] }
         let stack = try? Stack(files, environment: ProcessInfo.processInfo.environment)
         return files + (stack?.sources ?? [first.deletingLastPathComponent().appending(path: ".env")])
+    }
+
+    /// Returns the files and folders from which the images of Compose files are built.
+    public static func ofBuilds(_ files: [URL]) -> [URL] {
+        guard !files.isEmpty, let stack = try? Stack(files, environment: ProcessInfo.processInfo.environment) else { return [] }
+        return stack.builds.values.flatMap(\.sources).sorted { $0.path < $1.path }
     }
 
     /// Returns scripts with the files that they name, relative to the current folder or to their own.

@@ -23,22 +23,25 @@ public struct StackDeployment: Sendable {
     public func run(anew: Bool = false) async throws -> StackStatus {
         let manager = try await lab.answeringManager(within: .seconds(60))
         if anew { try await removeEarlier(on: manager) }
-        try await submit(try await prepare(on: manager), on: manager, anew: anew)
+        let prepared = try await prepare(on: manager)
+        try await submit(prepared, on: manager, anew: anew)
         var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
         wait.secrets = stack.secrets
-        return try await wait.run()
+        var status = try await wait.run()
+        status.productionAdvice = prepared.productionAdvice
+        return status
     }
 
-    /// Loads the images of this computer, and says what a swarm ignores.
+    /// Builds and loads the images of this computer, and says what a swarm ignores.
     ///
     /// - Returns: the stack with these builds, for ``submit(_:on:anew:prunes:)``.
     package func prepare(on manager: String) async throws -> Stack {
-        var stack = stack
+        var stack = try await ImageBuild(events: lab.events).run(stack)
         if stack.dependsOnClient, let version = try await run("docker --version", on: manager).text.firstMatch(of: #/\d{1,4}/#) {
             stack.clientVersion = Int(version.0) ?? stack.clientVersion
         }
         for remark in stack.remarks { lab.events(.note(remark)) }
-        try await checkOriginal(on: manager)
+        if let refusal = try await refusalOfOriginal(on: manager) { stack.original.obstacles.insert(refusal, at: 0) }
         try await lab.checkFileServers(of: stack)
         let local = try await ImageLoad(lab).loadWhereLocal(stack.images, for: lab.name)
         let fetched = try await PublishedImages(lab: lab).fetch(stack.images.filter { local[$0] == nil })
@@ -70,16 +73,13 @@ public struct StackDeployment: Sendable {
         }
     }
 
-    /// Says if production would need other files.
-    private func checkOriginal(on manager: String) async throws {
+    /// Returns the reason for which the manager's client refuses the user's own files.
+    private func refusalOfOriginal(on manager: String) async throws -> String? {
         let variables = stack.original.variables.map { "\($0)=\($1)\u{0}" }.joined()
         let arguments = ([variables] + stack.original.texts).map { Data($0.utf8).base64EncodedString() }
         let checked = try await run(ShellScript(PackageResources.check_stack_sh).text(with: arguments), on: manager)
         // The manager does not have the files of `env_file`, which the client reads after its checks.
-        let refusal = checked.succeeded || checked.errorText.contains("no such file") ? nil : checked.errorText.nonEmptyLines.last
-        guard let reason = refusal ?? stack.original.obstacles.first else { return }
-        lab.events(
-            .note("docker stack deploy would refuse the original (\(reason.prefix(200))); lab try --print shows what it accepts"))
+        return checked.succeeded || checked.errorText.contains("no such file") ? nil : checked.errorText.nonEmptyLines.last
     }
 
     private func deploy(_ stack: Stack, on manager: String, prunes: Bool) async throws {

@@ -30,6 +30,8 @@ public struct StackStatus: Sendable, Equatable {
     }
 
     public var services: [Service]
+    /// See `Stack.productionAdvice`.
+    public var productionAdvice: String?
 
     public var isComplete: Bool { !services.isEmpty && services.allSatisfy(\.isComplete) }
     /// True if no service can still become complete.

@@ -11,8 +11,10 @@ public struct LabState: Codable, Sendable, Equatable {
     public var orchestrator: Orchestrator
     /// True if new machines are containers.
     public var isLight: Bool
-    /// True if the machines start faithful swarms.
-    public var isFaithful = false
+    /// True if the lab came up with `faithful: false`.
+    public var hasShortTimers = false
+    /// True if a test command or a script has had the machines.
+    var hasRunTests = false
     /// The value of `--engine-version` with which the lab came up.
     public var engineVersion: String?
     /// The value of `--system` with which the lab came up.
@@ -62,7 +64,8 @@ public struct LabState: Codable, Sendable, Equatable {
         source = try values.decode(String.self, forKey: .source)
         orchestrator = try values.decode(Orchestrator.self, forKey: .orchestrator)
         isLight = try values.decodeIfPresent(Bool.self, forKey: .isLight) ?? false
-        isFaithful = try values.decodeIfPresent(Bool.self, forKey: .isFaithful) ?? false
+        hasShortTimers = try values.decodeIfPresent(Bool.self, forKey: .hasShortTimers) ?? false
+        hasRunTests = try values.decodeIfPresent(Bool.self, forKey: .hasRunTests) ?? false
         engineVersion = try values.decodeIfPresent(String.self, forKey: .engineVersion)
         system = try values.decodeIfPresent(String.self, forKey: .system)
         seed = try values.decodeIfPresent(Int.self, forKey: .seed)

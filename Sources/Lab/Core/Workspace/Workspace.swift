@@ -70,7 +70,7 @@ public struct Workspace: Sendable {
     private static func isFaithful(_ topology: Topology, upAs state: LabState?) -> Bool {
         guard let state else { return topology.isFaithful }
         let isUnchanged = TopologyReader.read(state.source).topology?.isFaithful == topology.isFaithful
-        return isUnchanged || topology.isLesson ? state.isFaithful : topology.isFaithful
+        return isUnchanged || topology.isLesson ? !state.hasShortTimers : topology.isFaithful
     }
 
     /// Locks the lab as soon as no other command uses it.
@@ -106,7 +106,7 @@ public struct Workspace: Sendable {
             "LAB": name, "LAB_HOST": "localhost", "LAB_INSTANCE": store.instance ?? "",
             "MACHINE_ORCHESTRATOR": topology.orchestrator.rawValue, "MACHINE_LIGHT": topology.isLight ? "1" : "0",
             "MACHINE_STAND_INS": topology.imageOrder == .standInsFirst ? "1" : "0",
-            "MACHINE_FAITHFUL": topology.isFaithful ? "1" : "0", "MACHINE_NETWORK": closedNetwork ?? "",
+            "MACHINE_NETWORK": closedNetwork ?? "",
         ]
         variables["MACHINE_ENGINE_VERSION"] = topology.engine?.argument
         return LabEnvironment().adding(fleet.hostVariables).adding(variables)

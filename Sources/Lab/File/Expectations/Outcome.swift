@@ -14,6 +14,11 @@ public struct Outcome: Sendable, Equatable {
         self.output = output ?? stdout + stderr
     }
 
+    /// True if a command has failed for lack of a program. Without `strict`, a pipeline has the status of its last one.
+    package var lacksProgram: Bool {
+        statuses.contains(127) || statuses.contains { $0 != 0 } && stderr.contains(": command not found")
+    }
+
     public func text(_ selection: OutputSelection) -> String {
         switch selection {
         case .stdout: stdout

@@ -31,8 +31,8 @@ struct LabFileReader {
         topology.allowed = readAllowances(lab)
         topology.images = lab.strings("images") ?? []
         topology.imageOrder = lab.bool("standIns") == true ? .standInsFirst : .publicFirst
-        topology.isFaithful = lab.bool("faithful") ?? false
-        topology.isStrict = lab.bool("strict") ?? false
+        topology.isFaithful = lab.bool("faithful") ?? true
+        topology.isStrict = lab.bool("strict") ?? true
         topology.writes = Writes(of: lab, StepReader(findings, topology, VariablesInScope(topology: topology)))
         topology.steps = readSteps(lab, of: topology)
         checkWrites(lab, of: topology)

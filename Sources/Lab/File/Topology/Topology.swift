@@ -11,8 +11,8 @@ public struct Topology: Sendable {
     public var namesOrchestrator = false
     /// Creates containers instead of virtual machines.
     public var isLight = false
-    /// Makes swarmd fail where Docker's Swarm mode fails.
-    public var isFaithful = false
+    /// False if the lab's swarm gets shorter timers than Docker's defaults.
+    public var isFaithful = true
     /// Replaces the versions of all engines.
     public var engine: EngineSource?
     /// The system that replaces those of the lab file.
@@ -28,8 +28,10 @@ public struct Topology: Sendable {
     /// Images of this computer that the machines need: names, or paths of archives.
     public var images: [String] = []
     public var imageOrder = ImageOrder.publicFirst
-    /// Turns on the strict forms of checks, such as a shell that stops at the first failure.
+    /// True if shells stop at their first failure, also in a pipeline.
     public var isStrict = false
+    /// True for a lesson of another platform, which keeps the rules that it was written for.
+    public var isImported = false
     /// Constants for `${name}` in steps.
     public var variables: [String: String]
     /// The constants that have several values, of which a seed chooses one.
@@ -208,7 +210,6 @@ public struct Topology: Sendable {
             request.engine.installURL = ProcessInfo.processInfo.environment["MACHINE_DOCKER_INSTALL_URL"] ?? ""
         }
         request.isLight = isLight
-        request.isFaithful = isFaithful
         request.imageOrder = imageOrder
         return request
     }

@@ -12,7 +12,9 @@ struct Acceptance: Sendable, Equatable {
     let reason: String
 
     static let (outage, danger) = ("outage", "danger")
-    private static let findings = Damage.Kind.allCases.filter(\.isFatal).map(\.rawValue) + [outage, danger]
+    /// A trial that shows too little.
+    static let inconclusive = "inconclusive"
+    private static let findings = Damage.Kind.allCases.filter(\.isFatal).map(\.rawValue) + [outage, danger, inconclusive]
 
     /// Reads an entry of `accept`.
     init(_ value: ComposeValue, services: [String]) throws {

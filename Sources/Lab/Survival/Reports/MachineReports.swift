@@ -66,7 +66,7 @@ extension SurvivalReport {
         ]
         let report: [String: Any] = [
             "stack": stack.name, "orchestrator": topology.orchestrator.rawValue, "engine": survey.engineVersion,
-            "light": topology.isLight, "faithful": topology.isFaithful || topology.orchestrator == .engine,
+            "light": topology.isLight, "faithful": topology.isFaithful,
             "emulated": survey.isEmulated, "started": started.formatted(.iso8601), "seconds": Self.rounded(duration),
             "exitStatus": Int(exitStatus),
             "probes": probes, "unprobed": unprobed, "homes": layout.homes,

@@ -92,12 +92,16 @@ extension SurvivalReport {
             let labels = node.labels.map { "\($0)=\($1)" }.sorted().joined(separator: ", ")
             notes.append("\(node.name) got \(labels), for the constraints of the stack")
         }
-        if topology.orchestrator == .swarmd {
+        if results.contains(where: { verdict(of: $0) == .unknown }) {
             notes.append(
-                topology.isFaithful
-                    ? "These results are those of a faithful swarmd, with Docker's timeouts. Virtual machines run Docker's Swarm mode itself"
-                    : "These results are swarmd's, which forgives more than Docker and replaces a lost node sooner. Leave --no-faithful out"
+                "A trial with ? has no verdict, so the run does not pass: probe what it lacks, or accept the finding inconclusive"
             )
+        }
+        if topology.orchestrator == .swarmd {
+            notes.append("These results are those of swarmd. Virtual machines run Docker's Swarm mode itself")
+        }
+        if !topology.isFaithful {
+            notes.append("The swarm has replaced lost nodes sooner than Docker does. Leave --no-faithful out")
         }
         if survey.isEmulated { notes.append("The machines are emulated, so programs start about ten times slower than at home") }
         return notes
@@ -218,7 +222,8 @@ extension SurvivalReport {
         if let error = result.error { return [result.isBusy ? error : "could not be done: \(error)"] + result.remarks }
         let failures = failures(of: result)
         return failures + acceptances(in: result).map { "accepted: \($0.text) (\($0.acceptance.reason))" }
-            + result.damages.filter { !$0.isFatal }.map(\.text) + result.remarks + (failures.isEmpty ? doubts(about: result) : [])
+            + result.damages.filter { !$0.isFatal }.map(\.text) + result.remarks
+            + (failures.isEmpty && doubtAcceptance(result) == nil ? doubts(about: result) : [])
     }
 }
 

@@ -39,22 +39,24 @@ package struct SurvivalReport: Sendable {
     /// The exceptions from the closed network.
     var allowed: [Allowance] = []
     var refusals = Refusals()
+    /// See `Stack.productionAdvice`.
+    package var productionAdvice: String?
 
     var advice: [Advice] { Advice.all(from: proofs, for: stack) }
     var maxOutage: Duration? { options.maxOutage }
 
-    /// 0 if the stack has survived as far as can be seen, 1 if not, 2 if a trial could not be done, 130 after an interruption.
+    /// 0 if each trial was survived or accepted, 1 if one has failed, 2 if one could not be done or judged, 130 after an interruption.
     package var exitStatus: Int32 {
         if isInterrupted { return 130 }
         if !objections.isEmpty || results.contains(where: { verdict(of: $0) == .failed }) { return 1 }
-        return results.contains { $0.error != nil } ? 2 : 0
+        return results.contains { [.error, .unknown].contains(verdict(of: $0)) } ? 2 : 0
     }
 
     func verdict(of result: TrialResult) -> Verdict {
         guard result.error == nil else { return .error }
         guard failures(of: result).isEmpty else { return .failed }
-        guard acceptances(in: result).isEmpty else { return .accepted }
-        return doubts(about: result).isEmpty ? .survived : .unknown
+        guard doubts(about: result).isEmpty || doubtAcceptance(result) != nil else { return .unknown }
+        return acceptances(in: result).isEmpty ? .survived : .accepted
     }
 
     /// Returns the reasons why the stack has not survived a trial.
@@ -77,7 +79,19 @@ package struct SurvivalReport: Sendable {
                 (damage.text, $0)
             }
         }
-        return damages + [outageAcceptance(result)].compactMap { $0.map { (longOutage, $0) } }
+        let doubt = doubtAcceptance(result).map { (doubts(about: result).joined(separator: "; "), $0) }
+        return damages + [outageAcceptance(result).map { (longOutage, $0) }, doubt].compactMap(\.self)
+    }
+
+    /// Returns the entry that accepts that a trial shows too little.
+    func doubtAcceptance(_ result: TrialResult) -> Acceptance? {
+        let doubts = doubts(about: result)
+        return options.accepted.first { entry in
+            // Each doubt about a service names it.
+            let isAboutService = doubts.allSatisfy { $0.split(separator: " ").contains { $0 == entry.service ?? "" } }
+            let service = isAboutService ? entry.service : result.trial.service
+            return !doubts.isEmpty && entry.covers(Acceptance.inconclusive, of: service, in: result.trial)
+        }
     }
 
     /// Returns the reasons why a trial without a failure does not show that the stack survives it.

@@ -41,6 +41,8 @@ actor TestSwarm {
 
     private static let checkpoint = "empty"
 
+    var productionAdvice: String? { prepared?.productionAdvice }
+
     /// - Parameter timeout: for the services to start.
     init(
         _ lab: Workspace, stack: Stack, former: Stack?, storage: NodeStorage, layout: Layout, options: LabUp.Options,

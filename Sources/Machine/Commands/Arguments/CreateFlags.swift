@@ -63,7 +63,7 @@ enum CreateFlags {
     static let ours: [Flag] = [
         .bool(
             "faithful", env: "MACHINE_FAITHFUL",
-            usage: "Make swarmd fail where Docker's Swarm mode fails, and as slowly, in swarms that this machine starts"),
+            usage: "No effect: swarmd always fails where Docker's Swarm mode fails"),
         .bool("keep-on-failure", usage: "Keep a machine whose creation failed, for debugging"),
         .bool(
             "light", env: "MACHINE_LIGHT",

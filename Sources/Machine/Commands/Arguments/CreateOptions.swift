@@ -28,7 +28,6 @@ struct CreateOptions: Sendable {
         if kind == .libvirt {
             request.orchestrator = orchestrator
             request.isLight = flags.bool("light")
-            request.isFaithful = flags.bool("faithful")
             request.imageOrder = flags.bool("stand-ins") ? .standInsFirst : .publicFirst
             try request.readMachine(&reader, hostCPUs: hostCPUs)
         } else {
@@ -87,7 +86,7 @@ struct CreateOptions: Sendable {
             }
             if request.isContainer, request.startsCold { reasons.append(("cold", "light machines always boot")) }
         } else {
-            reasons = ["faithful", "light", "stand-ins"].filter { flags.source(of: $0) == .commandLine }.map {
+            reasons = ["light", "stand-ins"].filter { flags.source(of: $0) == .commandLine }.map {
                 ($0, "the host exists already")
             }
         }

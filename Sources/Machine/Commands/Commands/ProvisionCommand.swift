@@ -4,7 +4,10 @@ enum ProvisionCommand {
         "provision", usage: "Re-provision existing machines", description: Verb.severalMachines, run: run)
 
     static func run(_ session: Session) async throws -> Int32 {
-        try await Progress.show { log in try await session.forEachMachine { try await $0.provision(log: log) } }
+        try await Progress.show { log in
+            try await session.machines.updateSwarmd(inSwarmsOf: session.machineNames(), log: log)
+            try await session.forEachMachine { try await $0.provision(log: log) }
+        }
         return 0
     }
 }

@@ -12,10 +12,13 @@ enum UpgradeCommand {
         let source = flags.isSet("engine-version") ? try EngineSource(argument: flags.string("engine-version")) : nil
         try await Progress.show { log in
             try await session.forEachMachine { machine in
-                if try await machine.state() == .stopped {
-                    log("Starting machine so machine can be upgraded...")
-                    try await machine.start(log: log)
-                }
+                guard try await machine.state() == .stopped else { return }
+                log("Starting machine so machine can be upgraded...")
+                try await machine.start(log: log)
+            }
+            // Before the packages, which need a mirror.
+            if source == nil { try await session.machines.updateSwarmd(inSwarmsOf: session.machineNames(), log: log) }
+            try await session.forEachMachine { machine in
                 if let source {
                     try await machine.changeEngine(to: source, log: log)
                 } else {

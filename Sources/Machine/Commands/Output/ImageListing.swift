@@ -76,11 +76,7 @@ struct ImageListing: Sendable, Equatable {
         if let memoryMiB { members["Memory"] = .int(memoryMiB) }
         if let cpus { members["CPUs"] = .int(cpus) }
         if let sharesMemory { members["SharesMemory"] = .bool(sharesMemory) }
-        if let swarmd {
-            members["Swarmd"] = .string(swarmd)
-            // The first name, for scripts.
-            members["Injected"] = .string(swarmd)
-        }
+        if let swarmd { members["Swarmd"] = .string(swarmd) }
         if !isTemplate, !isLayer, !isSwarmd { members["Contents"] = .strings(contents) }
         return .object(members)
     }

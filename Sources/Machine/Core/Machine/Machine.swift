@@ -286,16 +286,8 @@ extension Driver {
 }
 
 extension Machine {
-    /// Provisions the machine again: issues a new server certificate, applies the engine options of `config.json`, and updates
-    /// swarmd to the version on this host.
+    /// Provisions the machine again: issues a new server certificate, and applies the engine options of `config.json`.
     public func provision(log: @escaping Log) async throws {
-        try await requireRunning()
-        try await updateSwarmd(log: log)
-        try await configure(log: log)
-    }
-
-    /// Provisions everything except swarmd.
-    private func configure(log: @escaping Log) async throws {
         try requireEngine()
         try await requireRunning()
         // Some drivers do not support it.
@@ -314,11 +306,11 @@ extension Machine {
     public func regenerateCertificates(clientCertificates: Bool, log: @escaping Log) async throws {
         if clientCertificates { log("Regenerating local certificates") }
         try await certificates.ensure(log: log)
-        try await configure(log: log)
+        try await provision(log: log)
     }
 
     /// Replaces the machine's swarmd if it differs from the one on this host.
-    public func updateSwarmd(log: @escaping Log) async throws {
+    func updateSwarmd(log: @escaping Log) async throws {
         guard let updated = try await driver.updateSwarmd(log: log) else { return }
         var configuration = configuration
         configuration.driver = updated

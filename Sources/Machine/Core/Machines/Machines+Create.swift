@@ -118,8 +118,6 @@ extension Machines {
         }
         var options = HostOptions()
         options.engine = request.engine
-        // swarmd reads the label at `docker swarm init`. Unlike an option of its own, it needs no other template, and users can see it.
-        if request.isFaithful, request.orchestrator == .swarmd { options.engine.labels.append("swarmlab.faithful=true") }
         options.swarm = request.swarm
         options.auth.certificateFolder = store.certificates.path
         options.auth.authorityPath = certificates.paths.authority.path

@@ -154,25 +154,13 @@ extension Machines {
 extension Machines {
     /// Removes the machine's folder only. Its domain and its disks remain.
     public func forget(_ name: String) throws { try store.removeFolder(of: name) }
-
-    /// Returns the machines whose swarmd differs from the one on this computer. Returns none if this computer has no swarmd.
-    public func withOtherSwarmd(among names: [String]) async -> [String] {
-        guard let present = try? SwarmdDisk.find(for: store).digest else { return [] }
-        var others: [String] = []
-        for name in names {
-            if let running = try? await machine(name).driver.runningSwarmd(), running != present { others.append(name) }
-        }
-        return others
-    }
 }
 
 extension Machine {
-    /// Upgrades the engine, in machines of this program's image also all other packages, and swarmd to the version on this host.
+    /// Upgrades the engine, in machines of this program's image also all other packages.
     public func upgrade(log: @escaping Log) async throws {
         try requireEngine()
         try await requireRunning()
-        // Before the packages, which need a mirror.
-        try await updateSwarmd(log: log)
         log("Upgrading docker...")
         let shell = try await driver.shell()
         try await shell.check(

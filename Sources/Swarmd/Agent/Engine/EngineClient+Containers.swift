@@ -62,10 +62,10 @@ extension EngineClient {
 
     /// Sends the container its stop signal, and kills it after the grace period.
     ///
-    /// - Parameter roundsDown: true to drop a fraction of a second from `grace`. The container's own period is rounded up.
-    func stop(_ container: String, grace: Duration, roundsDown: Bool = false) async throws {
+    /// Docker drops a fraction of a second from `grace`. The container's own period is rounded up.
+    func stop(_ container: String, grace: Duration) async throws {
         var request = Request(.POST, "/containers/\(container)/stop")
-        if roundsDown, grace.components.attoseconds > 0 { request.query = [("t", "\(grace.components.seconds)")] }
+        if grace.components.attoseconds > 0 || grace == .zero { request.query = [("t", "\(grace.components.seconds)")] }
         request.timeout = .seconds(grace.components.seconds + 60)
         try await send(request)
     }

@@ -9,7 +9,6 @@ package struct EngineOptions: Sendable {
         var nameservers: [String]?
         var remappedUser: String?
         var hasLiveRestore: Bool?
-        var labels: [String]?
         var dataRoot: String?
         var firewallBackend: String?
         var hasFirewall: Bool?
@@ -20,7 +19,6 @@ package struct EngineOptions: Sendable {
             case nameservers = "dns"
             case remappedUser = "userns-remap"
             case hasLiveRestore = "live-restore"
-            case labels
             case dataRoot = "data-root"
             case firewallBackend = "firewall-backend"
             case hasFirewall = "iptables"
@@ -34,11 +32,9 @@ package struct EngineOptions: Sendable {
     package let nameservers: [String]
     let remapsUsers: Bool
     /// True if containers go on while the engine is stopped.
-    package let hasLiveRestore: Bool
+    let hasLiveRestore: Bool
     /// The folder with the engine's images and containers.
     package let dataRoot: String
-    /// True if the engine has the label with which `machine create --faithful` asks for faithful swarms.
-    let isFaithful: Bool
     private let usesNftables: Bool
 
     /// - Parameters:
@@ -61,22 +57,21 @@ package struct EngineOptions: Sendable {
         hasLiveRestore =
             arguments.contains { ["--live-restore", "--live-restore=true"].contains($0) } || settings?.hasLiveRestore == true
         dataRoot = (value(of: "--data-root") ?? settings?.dataRoot)?.nonEmpty ?? "/var/lib/docker"
-        isFaithful = (values(of: "--label") + (settings?.labels ?? [])).contains("swarmlab.faithful=true")
         usesNftables =
             (value(of: "--firewall-backend") ?? settings?.firewallBackend) == "nftables"
             && !arguments.contains("--iptables=false") && settings?.hasFirewall != false
     }
 
-    /// Returns the reason why the engine cannot be in a swarm, in Docker's words; nil if it can.
-    package func incompatibility(inFaithfulSwarm isFaithful: Bool) -> String? {
-        if hasLiveRestore, isFaithful { return "--live-restore daemon configuration is incompatible with swarm mode" }
+    /// The reason why the engine cannot be in a swarm, in Docker's words; nil if it can.
+    package var incompatibility: String? {
+        if hasLiveRestore { return "--live-restore daemon configuration is incompatible with swarm mode" }
         return usesNftables ? "--firewall-backend=nftables is incompatible with swarm mode" : nil
     }
 
     private static let processFile = "/run/docker.pid"
 
     /// The time at which the engine has started; nil while it does not run.
-    static var start: Date? { try? FileManager.default.attributesOfItem(atPath: processFile)[.modificationDate] as? Date }
+    package static var start: Date? { try? FileManager.default.attributesOfItem(atPath: processFile)[.modificationDate] as? Date }
 
     /// The ID of the engine's process; nil while it does not run.
     package static var process: Int? { Int(String(decoding: file(processFile), as: UTF8.self).prefix { $0.isNumber }) }
@@ -92,9 +87,6 @@ package struct EngineOptions: Sendable {
         if let start, !arguments.isEmpty { newest.withLock { $0 = (start, options) } }
         return options
     }
-
-    /// True if the engine has the label now. A fork gets its labels while its engine runs.
-    package static var asksForFaithfulSwarm: Bool { EngineOptions(arguments: arguments, file: file).isFaithful }
 
     /// True if the engine's process exists.
     package static var isRunning: Bool { !arguments.isEmpty }

@@ -59,7 +59,7 @@ extension Worker {
                 // The container is gone, or its log driver cannot be read.
                 logger.info("cannot read task log", metadata: ["task": "\(taskID)", "error": "\(error)"])
                 // Docker does not mention a log whose driver cannot read.
-                let isHidden = error.status == 404 || isFaithful && error.message.contains("does not support reading")
+                let isHidden = error.status == 404 || error.message.contains("does not support reading")
                 if !isHidden { gaps.add("failed getting container logs: \(error.message)") }
                 return
             } catch is EngineUnreachable {

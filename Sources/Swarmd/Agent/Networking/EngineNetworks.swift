@@ -58,6 +58,15 @@ enum EngineNetworks {
         var isOverlay: Bool { Network.isOverlay(network, options: options) }
         var isLocal: Bool { !isGatewayBridge && !isOverlay }
 
+        var subnet: String? { ipam?.config?.first?.subnet }
+
+        func overlaps(_ request: NetworkCreateRequest) -> Bool {
+            guard let own = subnet.flatMap({ IPv4Block($0) }),
+                let wanted = request.ipam?.config?.first?.subnet.flatMap({ IPv4Block($0) })
+            else { return false }
+            return own.overlaps(wanted)
+        }
+
         /// Returns true if containers can join it. A different MTU is accepted, because the network may be in use.
         func isFor(_ request: NetworkCreateRequest) -> Bool {
             let own = ipam?.config?.first
@@ -95,17 +104,6 @@ extension EngineClient {
         }
     }
 
-    /// Creates a network whose addresses the gateway bridge has taken. The engine chooses others for the bridge.
-    ///
-    /// - Returns: its ID; nil if the bridge is not in the way.
-    private func createInPlaceOfGatewayBridge(_ request: NetworkCreateRequest) async throws -> String? {
-        guard let bridge = try await swarmNetworks().first(where: \.isGatewayBridge) else { return nil }
-        try await removeNetwork(bridge.id)
-        let id = try? await create(request)
-        try await createGatewayBridge()
-        return id
-    }
-
     /// The time to wait for the last container to leave a network that has to be replaced. Docker stops containers within 10
     /// seconds by default.
     private static let leave: Duration = .seconds(30)
@@ -118,15 +116,18 @@ extension EngineClient {
         var request = request
         request.options?[EngineNetworks.bindingOption] = try await gatewayBridgeOptions()[EngineNetworks.bindingOption]
         while true {
-            let present = try await swarmNetworks().filter { $0.network == network || $0.name == request.name }
+            let all = try await swarmNetworks()
+            let present = all.filter { $0.network == network || $0.name == request.name || $0.isOverlay && $0.overlaps(request) }
             if let own = present.first(where: { $0.network == network && $0.isFor(request) }) { return own.id }
             do {
-                // Outdated addresses, or the same name as a deleted network.
+                // Outdated addresses, or the name or subnet of a deleted network.
                 for summary in present { try await removeNetwork(summary.id) }
                 return try await create(request)
             } catch let error as APIError {
-                if error.message.contains("Pool overlaps"), let id = try? await createInPlaceOfGatewayBridge(request) {
-                    return id
+                if let bridge = all.first(where: { $0.isGatewayBridge && $0.overlaps(request) }) {
+                    throw InvalidTask(
+                        "the subnet of network \(request.name ?? network) overlaps \(bridge.subnet ?? "") of \(bridge.name): "
+                            + "create the network again with another --subnet")
                 }
                 guard !present.isEmpty, ContinuousClock.now < end, [403, 409].contains(error.status) else { throw error }
                 try await Task.sleep(for: .milliseconds(200))

@@ -24,7 +24,7 @@ extension Overlay {
         nodeID: String, engineSocket: String, file: String, routerNamespace: String, tunnelKey: TunnelKey?,
         hostAddresses: @escaping @Sendable () -> [IPv4Address], group: any EventLoopGroup, logger: Logger
     ) throws -> Overlay {
-        let links = try LinkLayer(nodeID: nodeID, logger: logger)
+        let links = try LinkLayer(nodeID: nodeID)
         let flows = try ConntrackConnection()
         let transactions = LocalTransactionTracker(isComplete: true)
         let nft = NFTCommand(transactions: transactions)
@@ -45,16 +45,16 @@ extension Overlay {
             logger: logger)
         let names = NameLayer(
             nodeID: nodeID, server: NameServer(on: group.next(), port: Int(NameLayer.port), logger: logger),
-            logger: logger, engineServers: { EngineOptions.ofThisHost().nameservers })
+            engineServers: { EngineOptions.ofThisHost().nameservers })
         let gateway = GatewayLayer(nodeID: nodeID, namespace: routerNamespace, links: try LinkTable(), nft: nft, logger: logger)
         // Its own socket, because it lists connections on another thread, and may take long.
         let idle = IdleConnectionLayer(flows: try ConntrackConnection(), logger: logger)
         return Overlay(
-            encryption: EncryptionLayer(links: links, key: tunnelKey),
+            encryption: EncryptionLayer(links: links, key: tunnelKey, logger: logger),
             layers: [links, balancing, gateway, names, fastPath, idle],
             externalChanges: { monitor.changes { $0.needsRepair(ignoring: transactions) } },
             engine: EngineClient(socket: engineSocket, group: group), file: NetworksFile(path: file, logger: logger),
-            mtu: { await links.mtu(of: $0, in: $1) }, hostAddresses: hostAddresses,
+            mtu: { links.mtu(of: $0, in: $1) }, hostAddresses: hostAddresses,
             // No task outlives a reboot, and neither does a tunnel. The engine restores the bridges.
             hasLostTask: {
                 $0.nodeID == nodeID && !$0.serviceID.isEmpty && if_nametoindex(LinkPlan.tunnel(of: $0.networkID)) == 0

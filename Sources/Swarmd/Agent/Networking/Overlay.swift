@@ -96,6 +96,7 @@ public actor Overlay: DataPlane {
     }
 
     public func run() async {
+        let layers = layers + [encryption].compactMap(\.self)
         await withDiscardingTaskGroup { group in
             for layer in layers { group.addTask { await layer.run() } }
             group.addTask {
@@ -107,7 +108,7 @@ public actor Overlay: DataPlane {
             }
             group.addTask {
                 while (try? await Task.sleep(for: Timeouts.ofThisHost.repair)) != nil {
-                    for layer in self.layers where await layer.poll() { self.wake.yield() }
+                    for layer in layers where await layer.poll() { self.wake.yield() }
                 }
             }
             for await _ in wakes {
@@ -306,23 +307,23 @@ public actor Overlay: DataPlane {
     }
 
     public func removeAll() async {
-        // Docker keeps the bridge, and its manual removes it after `swarm leave`.
-        let keepsGatewayBridge = networks.isFaithful == true
         (networks, saved) = (NodeNetworks(), NodeNetworks())
         draining = []
         (ready, prepared) = ([:], nil)
         file.remove()
-        await removeEngineNetworks { !keepsGatewayBridge || !$0.isGatewayBridge }
+        await removeEngineNetworks()
         for layer in layers.reversed() { await layer.removeAll() }
         await encryption?.removeAll()
     }
 
     /// Retries for a few seconds, because containers that have just left may block the removal.
-    private func removeEngineNetworks(where isChosen: (EngineNetworks.Summary) -> Bool) async {
+    ///
+    /// The gateway bridge stays. Docker keeps it, and its manual removes it after `swarm leave`.
+    private func removeEngineNetworks() async {
         let end = ContinuousClock.now + .seconds(5)
         for attempt in 1... {
             do {
-                for network in try await engine.swarmNetworks() where isChosen(network) {
+                for network in try await engine.swarmNetworks() where !network.isGatewayBridge {
                     try await engine.removeNetwork(network.id)
                 }
                 return

@@ -97,7 +97,7 @@ public struct Agent: Sendable {
                 delay = min(delay * 2, timing.retryDelay.longest)
             case .refused(let reason):
                 await host.sessionChanged(error: reason)
-                logger.debug("no session", metadata: ["manager": "\(address)", "reason": "\(reason)"])
+                await host.refused(reason)
                 try await Task.sleep(for: jittered(timing.retryDelay.longest))
             case .removed(let isOnRecord):
                 await host.removed()
@@ -109,7 +109,7 @@ public struct Agent: Sendable {
         throw CancellationError()
     }
 
-    /// Notifies the leader that this node leaves the swarm.
+    /// Notifies the leader that this node has given up its attempt to join.
     ///
     /// - Throws: `ManagerUnreachable` if no manager accepts the notification.
     public func leave() async throws {
@@ -119,7 +119,7 @@ public struct Agent: Sendable {
     /// Notifies the leader that swarmd is about to stop.
     ///
     /// - Parameter isUpgrade: true if the node should keep its tasks and their connections.
-    /// - Throws: `ManagerUnreachable` if no manager accepts the notification. Leaders of older releases do not know it.
+    /// - Throws: `ManagerUnreachable` if no manager accepts the notification.
     public func announceStop(isUpgrade: Bool) async throws {
         let request = WireAnnounceStopRequest.with { $0.isUpgrade = isUpgrade }
         try await callLeader { _ = try await $0.announceStop(request, options: .within(timing.connectTimeout)) }
@@ -153,24 +153,11 @@ public struct Agent: Sendable {
 
     private func session(with address: String) async -> Outcome {
         let leader = LeaderMessages()
-        let outcome = await session(with: address, .typed, leader)
-        // A leader with the first release of swarmd ends the session when it has received the report, and names itself as the leader.
-        let isFirstRelease =
-            switch outcome {
-            case .removed, .refused: false
-            case .notLeader(let named): named == address || leader.hasStoppedEarly
-            case .ended, .silent, .unreachable: leader.hasStoppedEarly
-            }
-        guard isFirstRelease, !Task.isCancelled else { return outcome }
-        return await session(with: address, .json, LeaderMessages())
-    }
-
-    private func session(with address: String, _ format: MessageFormat, _ leader: LeaderMessages) async -> Outcome {
         do {
             return try await ManagerConnection.with(
                 await host.endpoint(of: address), tls: try await host.clientTLS(), timeout: timing.connectTimeout, group: group
             ) { client in
-                try await runSession(with: WireDispatcher.Client(wrapping: client), at: address, format, leader)
+                try await runSession(with: WireDispatcher.Client(wrapping: client), at: address, leader)
             }
         } catch let error as RPCError {
             if let notLeader = NotLeader(error) { return .notLeader(notLeader.leader) }
@@ -183,14 +170,13 @@ public struct Agent: Sendable {
     }
 
     private func runSession(
-        with dispatcher: WireDispatcher.Client<ManagerConnection.Transport>, at address: String, _ format: MessageFormat,
-        _ leader: LeaderMessages
+        with dispatcher: WireDispatcher.Client<ManagerConnection.Transport>, at address: String, _ leader: LeaderMessages
     ) async throws -> Outcome {
         let reports = await host.reports()
         return try await withThrowingTaskGroup(of: Outcome.self) { group in
             group.addTask {
                 try await dispatcher.session { writer in
-                    try await self.send(to: writer, reports: reports, format)
+                    try await self.send(to: writer, reports: reports)
                 } onResponse: { response in
                     try await self.receive(from: response, dispatcher: dispatcher, leader)
                     return Outcome.ended
@@ -249,15 +235,10 @@ public struct Agent: Sendable {
         }
     }
 
-    private func send(
-        to writer: RPCWriter<WireAgentMessage>, reports: AsyncStream<NodeReport>, _ format: MessageFormat
-    ) async throws {
+    private func send(to writer: RPCWriter<WireAgentMessage>, reports: AsyncStream<NodeReport>) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
-                for await report in reports {
-                    let wire = try report.wire(format)
-                    try await writer.write(.with { $0.report = wire })
-                }
+                for await report in reports { try await writer.write(.with { $0.report = report.wire }) }
             }
             group.addTask {
                 var number: UInt64 = 0
@@ -268,19 +249,18 @@ public struct Agent: Sendable {
                     try await writer.write(.with { $0.heartbeat = heartbeat })
                 }
             }
-            group.addTask { try await sendStatuses(to: writer, format) }
+            group.addTask { try await sendStatuses(to: writer) }
             try await group.next()
             group.cancelAll()
         }
     }
 
     /// Sends the statuses of all tasks, then changes in batches.
-    private func sendStatuses(to writer: RPCWriter<WireAgentMessage>, _ format: MessageFormat) async throws {
+    private func sendStatuses(to writer: RPCWriter<WireAgentMessage>) async throws {
         guard let worker else { return try await Task.sleep(for: .seconds(1 << 30)) }
         for await _ in await worker.subscribeToStatuses() {
             while case let reports = await worker.nextStatuses(limit: 1000), !reports.isEmpty {
-                let statuses = try reports.map { try $0.wire(format) }
-                try await writer.write(.with { $0.statuses.statuses = statuses })
+                try await writer.write(.with { $0.statuses.statuses = reports.map(\.wire) })
             }
             try await Task.sleep(for: timing.statusDelay)
         }

@@ -15,6 +15,8 @@ public protocol AgentHost: Sendable {
     func apply(_ state: DesiredNodeState) async
     /// Reports the state of the session: nil if connected, or the reason why not.
     func sessionChanged(error: String?) async
+    /// Reports why the leader refuses a session.
+    func refused(_ reason: String) async
     /// Reports that the leader, at this address, has stopped sending heartbeats.
     func leaderFellSilent(at address: String) async
     /// Reports that a leader that had fallen silent sends heartbeats again, in the same session.
@@ -27,4 +29,5 @@ extension AgentHost {
     public func endpoint(of manager: String) async -> String { manager }
     public func leaderFellSilent(at address: String) async {}
     public func leaderIsBack() async {}
+    public func refused(_ reason: String) async {}
 }

@@ -13,8 +13,7 @@ struct TaskContext: Sendable {
     var data: @Sendable (TaskRecord) async throws -> [TaskData]?
     var networks: any DataPlane
     var localNetworks: LocalNetworks
-    var isFaithful: @Sendable () async -> Bool
-    /// Receives the container of a task that the engine's shutdown has ended, in a faithful swarm.
+    /// Receives the container of a task that the engine's shutdown has ended.
     var removeAfterShutdown: @Sendable (_ container: String) async -> Void
     /// Returns the engine's version, such as `26.1.5`.
     var engineVersion: @Sendable () async -> String?

@@ -303,16 +303,11 @@ extension TaskRunner {
         return true
     }
 
-    /// Refuses the secrets and configs that Docker cannot write, if the swarm is faithful.
+    /// Refuses the secrets and configs that Docker cannot write.
     private func checkFiles() async throws {
         let data = try await context.data(task) ?? []
-        do throws(InvalidTask) {
-            try DataContents.checkTemplating(of: data)
-            try DataReference.checkOwners(of: task)
-        } catch {
-            if await context.isFaithful() { throw error }
-            context.logger.notice("\(Kindness.lenientFile)")
-        }
+        try DataContents.checkTemplating(of: data)
+        try DataReference.checkOwners(of: task)
     }
 
     func watch() async throws {
@@ -352,15 +347,11 @@ extension TaskRunner {
 
     /// Ends the task after its container's exit.
     ///
-    /// Only the next engine can tell that a shutdown was the cause. A swarm that is not faithful waits for that answer only if the
-    /// task would otherwise never run again.
+    /// Only the next engine can tell that a shutdown was the cause.
     private func endTask(code: Int, cause: String?) async throws {
-        let isFaithful = await context.isFaithful()
-        let isFinal = code == 0 && (task.jobIteration != nil || task.spec.restartPolicy?.condition == "on-failure")
-        guard isFaithful || isFinal, try await context.engine.hasStoppedForShutdown(container) else {
+        guard try await context.engine.hasStoppedForShutdown(container) else {
             return stateMachine.handle(.exited(container: container, code: code, cause: cause))
         }
-        guard isFaithful else { return stateMachine.handle(.failed("task: stopped because the engine was shut down")) }
         stateMachine.handle(.failed("No such container: \(task.name)"))
         await context.removeAfterShutdown(container)
     }
@@ -383,8 +374,7 @@ extension TaskRunner {
         guard !task.networks.isEmpty, stateMachine.status.state == .running, !hasDrained else { return }
         hasDrained = true
         await context.networks.drain(task.id)
-        // Docker waits two seconds for its gossip.
-        let end = await ContinuousClock.now + max(context.drainTime, context.isFaithful() ? .seconds(2) : .zero)
+        let end = ContinuousClock.now + context.drainTime
         while exit == nil, !isGone, ContinuousClock.now < end {
             try Task.checkCancellation()
             await waitForChange(atMost: end - ContinuousClock.now)
@@ -394,7 +384,7 @@ extension TaskRunner {
     private func stopContainer() async throws {
         let grace = task.spec.container?.stopGracePeriod.map { Duration.nanoseconds($0) } ?? .seconds(10)
         do {
-            try await context.engine.stop(container, grace: grace, roundsDown: context.isFaithful())
+            try await context.engine.stop(container, grace: grace)
         } catch let error as APIError where error.status == 404 || error.status == 304 {
             // The container is not running.
         }

@@ -223,6 +223,19 @@ extension Worker {
 
     public var hasAttachments: Bool { attachments.values.contains { !$0.isReleased } }
 
+    /// Stops the standalone containers in swarm networks. The engine starts those with a restart policy without asking the swarm.
+    public func stopAttachedContainers() async {
+        for container in Set(store.load().filter(\.isAttachment).compactMap(\.status.container?.id)) {
+            do {
+                try await engine.stop(container, grace: .zero)
+            } catch let error as APIError where error.status == 404 || error.status == 304 {
+                // The container is not running.
+            } catch {
+                logger.warning("cannot stop a container", metadata: ["container": "\(container)", "error": "\(error)"])
+            }
+        }
+    }
+
     // MARK: What managers say
 
     func assign(attachment task: TaskRecord) {
@@ -235,17 +248,14 @@ extension Worker {
 
     /// Removes an attachment that managers have deleted. Its container is disconnected, because its address may be reassigned.
     ///
-    /// A stopped container keeps its place in a removed network: its next start joins a new network of that name. In a faithful
-    /// swarm, it also keeps its place when the node leaves.
+    /// A stopped container keeps its place, as with Docker.
     func remove(attachment id: String) {
         guard let attachment = attachments.removeValue(forKey: id) else { return }
         store.remove(id)
         unreported.remove(id)
         openGate(after: attachment)
-        let isRemoved = nodeNetworks.networks[attachment.networkID ?? ""] == nil
-        let keepsPlace = attachment.task.isStoppedContainer && (isRemoved || isFaithful)
         Task {
-            if !attachment.isReleased, !keepsPlace { await disconnect([attachment]) }
+            if !attachment.isReleased, !attachment.task.isStoppedContainer { await disconnect([attachment]) }
             if attachment.task.hasLocalNetworks { removeUnusedLocalNetworks() }
         }
     }

@@ -25,8 +25,6 @@ public actor Worker {
         public var drainTime = Timeouts.ofThisHost.drain
         /// The time that a standalone container waits for its network.
         public var attachTimeout: Duration = .seconds(30)
-        /// True if the node knows that its swarm is faithful. A new node learns it from the leader.
-        public var isFaithful = false
 
         public init(nodeID: String, engineSocket: String, stateDirectory: String, runDirectory: String) {
             self.nodeID = nodeID
@@ -61,7 +59,6 @@ public actor Worker {
     /// The same, also while the data plane has not taken them yet.
     private var newestNetworks = NodeNetworks()
     private var publications = 0
-    var isFaithful: Bool
     /// True if the node is paused or drained.
     var isUnavailable = false
     var isolatedNodes: Set<String> = []
@@ -103,7 +100,6 @@ public actor Worker {
         describe: @escaping @Sendable () async -> SwarmNode.Description
     ) {
         self.configuration = configuration
-        isFaithful = configuration.isFaithful
         self.networks = networks
         engine = EngineClient(socket: configuration.engineSocket, group: group)
         localNetworks = LocalNetworks(engine: engine, logger: logger)
@@ -216,7 +212,6 @@ public actor Worker {
     /// - Parameter new: tasks that have just arrived.
     private func annotated(_ networks: NodeNetworks, for new: [TaskRecord] = []) -> NodeNetworks {
         var networks = networks
-        networks.isFaithful = isFaithful ? true : nil
         for task in new + entries.values.lazy.map(\.task).filter(\.hasLocalNetworks) where task.hasLocalNetworks {
             let hasExit = task.networks.contains { $0.localSpec.map { $0.isInternal != true } ?? false }
             for key in task.networks.map({ NodeNetworks.Key($0.networkID, task.id) }) {
@@ -285,7 +280,6 @@ public actor Worker {
         TaskContext(
             engine: engine, images: images, files: files, node: { [weak self] in await self?.facts() ?? Self.unknown },
             data: { [weak self] task in try await self?.data(of: task) }, networks: networks, localNetworks: localNetworks,
-            isFaithful: { [weak self] in await self?.isFaithful ?? false },
             removeAfterShutdown: { [weak self] in await self?.removeAfterShutdown($0) },
             engineVersion: { [describe] in await describe().engine?.version }, drainTime: configuration.drainTime,
             report: { [weak self] id, status in await self?.record(id, status) }, now: now, retryDelay: configuration.retryDelay,
@@ -433,7 +427,7 @@ extension Worker {
             logger.warning("cannot remove task containers", metadata: ["error": "\(error)"])
         }
         // Disconnect standalone containers first, because a network in use cannot be removed.
-        let former = attachments.values.filter { !isFaithful || !$0.task.isStoppedContainer }
+        let former = attachments.values.filter { !$0.task.isStoppedContainer }
         attachments = [:]
         await disconnect(former)
         await networks.removeAll()

@@ -26,7 +26,7 @@ struct NetworkAPI {
             return try await inspection(of: network)
         case .remove(let name):
             guard let network = try await find(name) else { return nil }
-            try await backend.control().removeNetwork(network.id)
+            try await backend.serving { try await backend.control().removeNetwork(network.id) }
             return .empty(204)
         case .connect(let name): return try await containers.connect(to: name, body)
         case .disconnect(let name): return try await containers.disconnect(from: name, body)
@@ -100,7 +100,7 @@ struct NetworkAPI {
             all = []
         }
         let listed: [NetworkResource]
-        if isManager, filter.dependsOnNode, await backend.isFaithful() {
+        if isManager, filter.dependsOnNode {
             let present = try await lookup.networksOnNode()
             listed = all.filter { filter.includesAsDocker($0, isOnNode: present.contains($0.id)) }
         } else {
@@ -176,11 +176,11 @@ struct NetworkAPI {
         {
             throw APIError(409, "network with name \(name) already exists")
         }
-        let id = try await backend.control().createNetwork(request)
+        let id = try await backend.serving { try await backend.control().createNetwork(request) }
         return try .json(["Id": id, "Warning": ""], status: 201)
     }
 
-    /// Returns true if clients see a network of the engine. A faithful swarm still lists a removed network while it has tasks here.
+    /// Returns true if clients see a network of the engine. A removed network is listed while it has tasks here.
     private func isListed(_ local: NetworkLookup.Local) async throws -> Bool {
         guard let id = local.swarmID else { return true }
         return try await backend.networks(verbose: false).contains { $0.id == id }

@@ -11,6 +11,15 @@ struct SwarmAPI: Sendable {
 
     func respond(to call: Route.SwarmCall, target: RequestTarget, fields: HeaderFields, body: ByteBuffer) async throws -> Response
     {
+        switch call {
+        case .initialize, .join, .leave, .unlock: try await perform(call, target: target, fields: fields, body: body)
+        default: try await backend.serving { try await perform(call, target: target, fields: fields, body: body) }
+        }
+    }
+
+    private func perform(_ call: Route.SwarmCall, target: RequestTarget, fields: HeaderFields, body: ByteBuffer) async throws
+        -> Response
+    {
         func decoded<Value: Decodable>(_ type: Value.Type) throws(APIError) -> Value? {
             try JSONBody.decode(type, from: body, contentType: fields["content-type"])
         }

@@ -8,8 +8,6 @@ import SwarmModel
 public protocol SwarmBackend: Sendable {
     /// The value of the header `Swarm` of `/_ping`: `inactive`, `pending`, `error`, `locked`, `active/worker` or `active/manager`.
     func availability() async -> String
-    /// True in a faithful swarm.
-    func isFaithful() async -> Bool
     /// The swarm's part of `/info`. Problems are reported in its `error`.
     func information() async -> SwarmInfo
 
@@ -25,6 +23,10 @@ public protocol SwarmBackend: Sendable {
     ///
     /// - Throws: status 503 if this node is not a manager, or its manager does not run.
     func control() async throws -> any SwarmControl
+    /// Runs a client's request to this manager.
+    ///
+    /// - Throws: what Docker's manager reports if it has passed the request on to a leader that is lost.
+    func serving<Value: Sendable>(_ request: () async throws -> Value) async throws -> Value
     /// Changes the swarm's settings, and seals this manager's keys if autolock was turned on. Only managers can.
     func updateSwarm(version: UInt64, spec: SwarmSpec, flags: SwarmUpdateFlags) async throws
     /// Reads logs of services and tasks, and follows them until cancelled if the selection says so. Only managers can.
@@ -61,7 +63,7 @@ public protocol SwarmBackend: Sendable {
     func attachedNetworks(of container: String) async -> Set<String>
     /// Returns true if the node has a session with the leader.
     func hasLeader() async -> Bool
-    /// Waits for a leader if the swarm is faithful, because Docker asks it for a container's addresses at each start.
+    /// Waits for a leader, because Docker asks it for a container's addresses at each start.
     ///
     /// - Parameter network: the name or ID of the container's network, for the error.
     /// - Throws: Docker's error if there is none.

@@ -207,8 +207,8 @@ struct ContainerNetworks: Sendable {
     /// Reserves the addresses that a standalone container lacks for its next start, because networks were removed and created
     /// again.
     ///
-    /// Docker looks for the very network in which a container has run. A faithful swarm lets the engine fail in the same way.
-    func rejoin(_ container: Container, report: (Kindness) -> Void) async throws {
+    /// Docker looks for the very network in which a container has run. The engine is left to fail in the same way.
+    func rejoin(_ container: Container) async throws {
         let attached = await backend.attachedNetworks(of: container.id)
         for (network, former) in container.settings?.networks ?? [:]
         where NetworkLookup.isName(network) && ContainerDraft.mayBelongToSwarm(network) {
@@ -216,10 +216,7 @@ struct ContainerNetworks: Sendable {
             if let local = try await lookup.local(network), local.swarmID.map(attached.contains) ?? true { continue }
             let owner = try await owner(of: network)
             guard owner != .engine else { continue }
-            if former?.networkID.nonEmpty != nil, try await isNewer(network, of: owner, than: container) {
-                if await backend.isFaithful() { continue }
-                report(.containerInNewNetwork)
-            }
+            if former?.networkID.nonEmpty != nil, try await isNewer(network, of: owner, than: container) { continue }
             func connect(at address: String?) async throws {
                 let endpoint = JSONValue.object([
                     ("IPAMConfig", .object([("IPv4Address", .string(address ?? ""))])),

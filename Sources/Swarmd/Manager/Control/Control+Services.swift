@@ -16,7 +16,7 @@ extension Control {
         for index in found.indices {
             let service = services[index].value
             let tasks = tasksByService[service.id] ?? []
-            found[index].serviceStatus = service.counts(of: tasks.map { $0.value.seen(in: state) })
+            found[index].serviceStatus = service.counts(of: tasks.map(\.value))
         }
         return found
     }
@@ -39,7 +39,7 @@ extension Control {
             let taken = Set(try await latestState().livingServices.map(\.value.name))
             spec.name = RandomName.make(using: &generator, besides: taken)
         }
-        let (given, kindnesses) = try await accepted(spec)
+        let given = try accepted(spec)
         try await requireSpace()
         let id = Identifier.make(using: &generator)
         let name = StoreKey.name(spec.name ?? "", in: "services")
@@ -62,12 +62,11 @@ extension Control {
             if conflict?.condition.key == name { throw APIError.nameTaken(spec) }
             return conflict == nil
         }
-        kindnesses.forEach(report)
         return ServiceResponse(id: id)
     }
 
     public func updateService(_ name: String, _ update: ServiceUpdate) async throws {
-        let (requested, kindnesses) = try await update.isRollback ? (update.spec, []) : accepted(update.spec.canonical())
+        let requested = try update.isRollback ? update.spec : accepted(update.spec.canonical())
         try await retrying {
             let state = try await latestState()
             let current = try state.service(name)
@@ -85,21 +84,15 @@ extension Control {
             if conflict?.condition.key == key { throw APIError.outOfSequence }
             return conflict == nil
         }
-        kindnesses.forEach(report)
     }
 
     /// Validates a canonical spec, and returns what the swarm keeps of it.
-    private func accepted(_ spec: ServiceSpec) async throws -> (spec: ServiceSpec, kindnesses: [Kindness]) {
+    private func accepted(_ spec: ServiceSpec) throws -> ServiceSpec {
         // Docker tries templates on a service without labels.
         var unlabelled = spec
         unlabelled.labels = nil
-        if try await isFaithful() {
-            try ServiceValidation.check(unlabelled)
-            return (spec.withoutDroppedSettings, [])
-        }
-        try ServiceValidation.check(spec)
-        let needsLabels = spec.labels != nil && (try? ServiceValidation.check(unlabelled)) == nil
-        return (spec, (needsLabels ? [.serviceLabelInTemplate] : []) + (spec.needsDroppedSettings ? [.droppedSetting] : []))
+        try ServiceValidation.check(unlabelled)
+        return spec.withoutDroppedSettings
     }
 
     /// Marks the service as removed, which hides it and frees its name. The leader deletes it after its tasks have stopped.

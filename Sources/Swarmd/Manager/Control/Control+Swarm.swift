@@ -30,7 +30,6 @@ extension Control {
         transaction.require(StoreKey.cluster, modRevision: current.version)
         try transaction.put(cluster)
         try await objects.commit(transaction)
-        if cluster.spec.taskDefaults?.logDriver != nil { report(.droppedSetting) }
     }
 }
 
@@ -56,8 +55,7 @@ extension Cluster {
         let old = spec
         spec = new.withDefaults
         // Docker's API accepts them, but drops them.
-        if isFaithful == true { spec.taskDefaults = old.taskDefaults }
-        if spec.dispatcher != old.dispatcher { hasHeartbeatPeriod = true }
+        spec.taskDefaults = old.taskDefaults
         let locks = spec.encryption?.autoLockManagers ?? false
         if locks != (unlockKey != nil) { unlockKey = locks ? UnlockKey().text : nil }
 

@@ -10,7 +10,7 @@ extension Control {
         let tasks = all.filter { _, task in
             filter.includes(
                 task.value, of: state.services[task.value.serviceID]?.value,
-                on: task.value.nodeID.flatMap { state.nodes[$0]?.value }, isFaithful: state.cluster?.isFaithful == true)
+                on: task.value.nodeID.flatMap { state.nodes[$0]?.value })
         }
         return state.apiObjects(of: tasks.inOrder)
     }
@@ -28,28 +28,11 @@ extension Control {
 extension ClusterState {
     fileprivate func apiObjects(of tasks: [Versioned<TaskRecord>]) -> [SwarmTask] {
         let networks = networks.mapValues { $0.value.attached(version: $0.version) }
-        return tasks.map { $0.value.seen(in: self).apiObject(version: $0.version, in: networks) }
+        return tasks.map { $0.value.apiObject(version: $0.version, in: networks) }
     }
 }
 
 extension TaskRecord {
-    /// Returns the task as `orphaned` if its node is down or removed: it may still run there or not, so listing it as running would be
-    /// misleading. The desired state stays unchanged, and the real state returns with the node.
-    ///
-    /// A faithful swarm shows the last reported state, as Docker does.
-    func seen(in state: ClusterState) -> TaskRecord {
-        guard state.cluster?.isFaithful != true, let nodeID, status.state >= .assigned, !status.state.isTerminal else {
-            return self
-        }
-        let node = state.nodes[nodeID]?.value
-        guard node.map({ [.down, .disconnected].contains($0.state) }) ?? true else { return self }
-        var task = self
-        task.status.state = .orphaned
-        task.status.message = node == nil ? "node removed" : "node down"
-        if let time = node?.updatedAt { task.status.timestamp = max(time, status.timestamp) }
-        return task
-    }
-
     /// Returns the task as the API represents it.
     ///
     /// - Parameter networks: the API's network objects, by ID.

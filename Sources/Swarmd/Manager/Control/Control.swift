@@ -12,34 +12,24 @@ public struct Control: Sendable {
     let view: ClusterView
     let now: @Sendable () -> Timestamp
     let hostNetworks: @Sendable () -> [IPv4Block]
-    let report: @Sendable (Kindness) -> Void
 
     /// - Parameters:
     ///   - members: the store's members.
     ///   - view: the manager's copy of the store. Until it is complete, requests read the store itself.
     ///   - hostNetworks: returns the networks that this manager's host needs. New subnets avoid them.
-    ///   - report: receives the kindnesses that accepted requests rely on.
     public init(
         _ objects: ClusterStore, members: any StoreMembers, view: ClusterView,
-        hostNetworks: @escaping @Sendable () -> [IPv4Block] = { [] }, now: @escaping @Sendable () -> Timestamp,
-        report: @escaping @Sendable (Kindness) -> Void = { _ in }
+        hostNetworks: @escaping @Sendable () -> [IPv4Block] = { [] }, now: @escaping @Sendable () -> Timestamp
     ) {
         self.objects = objects
         self.members = members
         self.view = view
         self.now = now
         self.hostNetworks = hostNetworks
-        self.report = report
     }
 
     /// Returns the newest state of the swarm, without its tasks.
     func latestState() async throws -> ClusterState { try await view.latest().state }
-
-    /// Returns true in a faithful swarm. That never changes, so any copy of the store can tell.
-    func isFaithful() async throws -> Bool {
-        if let cluster = view.current?.cluster { return cluster.isFaithful == true }
-        return try await latestState().cluster?.isFaithful == true
-    }
 
     /// Refuses new objects once the store needs its remaining space to manage the existing ones.
     func requireSpace() async throws {

@@ -22,12 +22,6 @@ struct ServiceDraft {
     ///
     /// - Parameter old: the service before the update; nil for a new one.
     mutating func complete(_ service: inout Service, from old: Service?) throws {
-        if let resources = service.spec.taskTemplate.resources,
-            resources.swapBytes != nil || resources.memorySwappiness != nil, state.version.number < SwarmVersion.swapLimits
-        {
-            throw APIError.remote(
-                .failedPrecondition, "swap limits are available once all managers run the newest release of swarmd")
-        }
         for kind in TaskData.Kind.allCases { try checkReferences(of: service.spec, to: kind) }
         try checkNetworks(of: service.spec)
         let before = (old?.endpoint?.ports ?? []) + (old?.previousEndpoint?.ports ?? [])

@@ -12,11 +12,4 @@ extension ServiceSpec {
         }
         return spec
     }
-
-    /// True if a setting takes effect only in a swarm that is not faithful.
-    var needsDroppedSettings: Bool {
-        let binds: [Mount.Bind] = (taskTemplate.container?.mounts ?? []).compactMap(\.bind)
-        return binds.contains { [$0.createMountpoint, $0.readOnlyNonRecursive, $0.readOnlyForceRecursive].contains(true) }
-            || (taskTemplate.container?.hosts ?? []).contains { $0.split(whereSeparator: \.isWhitespace).count > 2 }
-    }
 }

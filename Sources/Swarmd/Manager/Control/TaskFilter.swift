@@ -35,7 +35,7 @@ struct TaskFilter {
         }
     }
 
-    func includes(_ task: TaskRecord, of service: Service?, on node: Node?, isFaithful: Bool) -> Bool {
+    func includes(_ task: TaskRecord, of service: Service?, on node: Node?) -> Bool {
         services?.contains(task.serviceID) ?? true
             && nodes?.contains(task.nodeID ?? "") ?? true
             && filters.matchesPrefix("id", of: task.id)
@@ -44,6 +44,6 @@ struct TaskFilter {
             && (states.isEmpty || states.contains(task.desiredState.rawValue))
             && runtimes.contains(task.spec.runtime ?? "container")
             && (filters["_up-to-date"].isEmpty
-                || service.map { task.isCurrent(of: $0, on: node, isFaithful: isFaithful) } ?? false)
+                || service.map { task.isCurrent(of: $0, on: node) } ?? false)
     }
 }

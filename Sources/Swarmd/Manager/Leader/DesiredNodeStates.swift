@@ -20,8 +20,7 @@ struct DesiredNodeStates {
         self.cluster = cluster
         nodes = state.nodes
         removed = state.removed
-        let reported = state.nodes.values.lazy.map(\.value).filter { $0.isIsolated == true }.map(\.id)
-        isolated = cluster.isFaithful == true ? Set(reported) : []
+        isolated = Set(state.nodes.values.lazy.map(\.value).filter { $0.isIsolated == true }.map(\.id))
         managers = Dictionary(state.managers.compactMap { node in node.manager.map { (node.id, $0.address) } }) { first, _ in
             first
         }
@@ -35,13 +34,16 @@ struct DesiredNodeStates {
         // The node's report of its issuer may be outdated. An unnecessary renewal does no harm.
         let renewsCertificate = newIssuer != nil && node.description.tlsInfo?.issuerPublicKey != newIssuer
         var state = DesiredNodeState(role: node.role, renewsCertificate: renewsCertificate, managers: managers, roots: roots)
-        (state.isFaithful, state.electionSeconds) = (cluster.isFaithful == true, cluster.electionSeconds)
+        state.electionSeconds = cluster.spec.electionSeconds
         state.isUnavailable = node.spec.availability != Availability.active.rawValue
         state.isolatedNodes = isolated
         return state
     }
 
-    var heartbeatPeriod: Duration? { cluster.heartbeatPeriod }
+    var heartbeatPeriod: Duration { cluster.spec.heartbeatPeriod }
+
+    /// Nil if the swarm has several managers.
+    var onlyManager: String? { managers.count == 1 ? managers.keys.first : nil }
 
     func isRemoved(_ id: String) -> Bool { removed.contains(id) }
 }

@@ -1,6 +1,5 @@
 import DockerAPI
 import FoundationEssentials
-import IPAddresses
 import Logging
 import SwarmModel
 import SwarmRPC
@@ -35,16 +34,17 @@ struct LeaderLoops: Sendable {
                 }
             }
             group.addTask {
+                try await performing("convert the stored swarm") {
+                    try await StoredSwarmMigration(objects: objects, view: view, fence: fence).run()
+                }
                 try await performing("create the ingress network") {
                     try await objects.createMissingIngress(fence: fence, now: now())
                 }
                 try await orchestration.run()
             }
             group.addTask {
-                var peerAddresses: [String: HostPort] = [:]
                 for await updates in sessions.updates where !updates.isEmpty {
                     try await record(updates)
-                    for update in updates { await updatePeerURL(after: update, known: &peerAddresses) }
                     // Collects updates that follow each other closely into one transaction.
                     try await Task.sleep(for: .milliseconds(50))
                 }
@@ -117,11 +117,7 @@ struct LeaderLoops: Sendable {
         try await performing("record the state of \(updates.count == 1 ? "node \(updates[0].node)" : "nodes")") {
             do {
                 let changes = try await objects.write(updates, copies: view.current?.nodes ?? [:], fence: fence, now: now())
-                for (old, new) in changes where old.state != new.state {
-                    log(new)
-                    let hasFailed = updates.contains { $0.node == new.id && $0.state == .failed }
-                    if hasFailed, view.current?.cluster?.heartbeatPeriod == nil { logger.notice("\(Kindness.quickFailover)") }
-                }
+                for (old, new) in changes where old.state != new.state { log(new) }
             } catch let error where updates.count > 1 && !error.endsLeadership && !error.isTemporary {
                 for update in updates { try await record([update]) }
             } catch let error as APIError where error.status == 400 {
@@ -139,25 +135,8 @@ struct LeaderLoops: Sendable {
     private func log(_ node: Node) {
         switch node.state {
         case .ready: logger.notice("Node \(node.id)/\(node.address) joined")
-        case .unknown: logger.notice("node has not found the new leader", metadata: ["node": "\(node.id)"])
+        case .unknown: logger.notice("node's state is unknown", metadata: ["node": "\(node.id)", "reason": "\(node.message)"])
         default: logger.notice("node is down", metadata: ["node": "\(node.id)"])
-        }
-    }
-
-    /// Updates a manager's peer URL in the store's member list when the manager reports a new address. Usually the manager does
-    /// this itself, but it may be unable to reach the store's leader.
-    ///
-    /// - Parameter addresses: the last known address of each manager.
-    private func updatePeerURL(after update: NodeUpdate, known addresses: inout [String: HostPort]) async {
-        let id = update.node
-        guard let endpoint = update.report?.contents.address, addresses[id] != endpoint,
-            let member = view.current?.nodes[id]?.value.manager?.member
-        else { return }
-        do {
-            try await members.move(member, to: endpoint.storePeerURL)
-            addresses[id] = endpoint
-        } catch {
-            logger.notice("cannot update a manager's peer address in etcd", metadata: ["node": "\(id)", "error": "\(error)"])
         }
     }
 
@@ -180,7 +159,6 @@ struct LeaderLoops: Sendable {
                 active: sessions.activeNodes(within: RolePlan.freshness))
             for action in plan { try await perform(action) }
         }
-        try await raiseVersion(state)
         try await finishRootRotation(state)
         if !state.isChangingRoles { try await replaceStoreKeys(state) }
         if sessions.hasReportedFailure(nodeID) { try await yieldLeadership(state) }
@@ -221,15 +199,6 @@ struct LeaderLoops: Sendable {
         guard let orphan = RolePlan.orphan(nodes: nodes, leader: nodeID, voters: voters, active: active) else { return }
         logger.notice("removing orphaned store member", metadata: ["member": "\(orphan)"])
         try await members.remove(orphan)
-    }
-
-    /// Raises the swarm's version once all managers support a later one.
-    private func raiseVersion(_ state: ClusterState) async throws {
-        guard let next = state.nextVersion else { return }
-        var transaction = Transaction()
-        try transaction.put(next)
-        try await objects.commit(transaction.fenced(by: fence))
-        logger.notice("all managers were upgraded, raising the swarm's version", metadata: ["version": "\(next.number)"])
     }
 
     /// Retires the old root certificate once every node has a certificate of the new one.

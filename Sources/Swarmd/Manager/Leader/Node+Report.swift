@@ -21,7 +21,6 @@ extension Node {
         isSilent = nil
         isIsolated = report.isIsolated ? true : nil
         tunnelKey = report.tunnelKeyText
-        newestVersion = report.versions.newest
         if role == .manager, let advertised = report.address {
             address = advertised.host
         } else if let sender {

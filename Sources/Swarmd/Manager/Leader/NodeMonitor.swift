@@ -1,14 +1,12 @@
+import DockerAPI
 import SwarmModel
 import SwarmSupport
 
 /// Detects failed nodes by their heartbeats.
 ///
-/// A node counts as down when its session has been silent for too long, or when it does not reconnect soon after its session
-/// ended, as it would after a restart of its agent. The caller supplies the time. If a check comes late, this process was
-/// suspended; all deadlines then move by the delay, so that nodes are not blamed for it.
-///
-/// With a `heartbeatPeriod`, such a node is only silent at first, as soon as Docker's gossip would notice it, and down after
-/// Docker's times.
+/// A node without messages is silent at first, as soon as Docker's gossip would notice it, and down after Docker's times. The caller
+/// supplies the time. If a check comes late, this process was suspended; all deadlines then move by the delay, so that nodes are not
+/// blamed for it.
 struct NodeMonitor: Sendable {
     /// Interval between calls of `check`.
     static let checkInterval = Timeouts.ofThisHost.nodeCheck
@@ -26,7 +24,7 @@ struct NodeMonitor: Sendable {
         var session: UInt64?
         /// Time of the node's last message, or of its disconnection.
         var updated: ContinuousClock.Instant
-        /// Time at which the node counts as down without a heartbeat period.
+        /// Time at which the node counts as silent. It is never down before, however short the heartbeat period is.
         var deadline: ContinuousClock.Instant
         /// Time of the node's last message; nil if it has sent none to this leader.
         var heard: ContinuousClock.Instant?
@@ -39,11 +37,7 @@ struct NodeMonitor: Sendable {
         var isUpgrading: Bool { session == nil && departure == .upgrade }
     }
 
-    /// Nodes send a message every second, whatever the period is.
-    private static let shortestGrace: Duration = .seconds(3)
-
-    /// See `Cluster.heartbeatPeriod`.
-    var heartbeatPeriod: Duration?
+    var heartbeatPeriod = SwarmSpec().heartbeatPeriod
     private let timeouts: Timeouts
     private var nodes: [String: Presence] = [:]
     private var lastCheck: ContinuousClock.Instant
@@ -71,7 +65,7 @@ struct NodeMonitor: Sendable {
             presence.departure = nil
         }
         presence.sinceHeartbeat += now - (presence.heard ?? now)
-        if presence.sinceHeartbeat >= heartbeatPeriod ?? .zero { presence.sinceHeartbeat = .zero }
+        if presence.sinceHeartbeat >= heartbeatPeriod { presence.sinceHeartbeat = .zero }
         let wasAway = presence.isDown || presence.isSilent
         (presence.isDown, presence.isSilent, presence.heard) = (false, false, now)
         presence.updated = now
@@ -146,16 +140,15 @@ struct NodeMonitor: Sendable {
 
     private func hasFallenSilent(_ presence: Presence, now: ContinuousClock.Instant) -> Bool {
         if presence.departure == .stop || presence.deadline <= now { return true }
-        guard heartbeatPeriod != nil, !presence.isUpgrading, let heard = presence.heard else { return false }
+        guard !presence.isUpgrading, let heard = presence.heard else { return false }
         return heard + Timeouts.gossip <= now
     }
 
     /// Returns the time at which a node is down. Docker waits three periods after a heartbeat, which is two to three after a
     /// failure, and six for nodes that have yet to find a new leader.
     private func failure(of presence: Presence) -> ContinuousClock.Instant {
-        guard let heartbeatPeriod else { return presence.deadline }
-        let grace = max(heartbeatPeriod * 3 - min(presence.sinceHeartbeat, heartbeatPeriod), Self.shortestGrace)
+        let grace = heartbeatPeriod * 3 - min(presence.sinceHeartbeat, heartbeatPeriod)
         let end = presence.heard.map { $0 + grace } ?? presence.updated + grace * 2
-        return presence.isUpgrading ? max(end, presence.deadline) : end
+        return max(end, presence.deadline)
     }
 }

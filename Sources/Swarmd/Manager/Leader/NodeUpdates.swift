@@ -14,6 +14,8 @@ struct NodeUpdate: Sendable {
         case failed
         /// The node has left the swarm.
         case left
+        /// The node has another release of swarmd. It keeps its tasks, but gets no new ones.
+        case otherRelease
     }
 
     let node: String
@@ -43,6 +45,9 @@ struct NodeUpdate: Sendable {
         case .failed:
             (node.state, node.message) = (.down, "heartbeat failure")
             node.manager?.reachability = .unreachable
+        case .otherRelease:
+            node.state = .unknown
+            node.message = UnsupportedVersion.otherRelease.description
         case .left:
             (node.state, node.message) = (.down, "")
             node.manager?.reachability = .unreachable

@@ -19,15 +19,29 @@ final class Sessions: Sendable {
         var updates = NodeUpdates()
         /// The newest state of the swarm; nil until it is known.
         var desired: DesiredNodeStates?
+        var gossip = GossipReturn()
+        /// The workers that have not found the only manager again.
+        var lateWorkers: Set<String> = []
+
+        /// Tells the nodes if other workers are late now.
+        mutating func updateLateWorkers(now: ContinuousClock.Instant) {
+            let late = desired?.onlyManager.map { gossip.lateWorkers(of: $0, now: now) } ?? []
+            guard late != lateWorkers else { return }
+            lateWorkers = late
+            for node in outbound.keys { _ = update(node) }
+        }
 
         /// Sends a node its role and managers if it does not know them.
         ///
         /// - Returns: false if the node is no longer in the swarm.
         mutating func update(_ node: String) -> Bool {
             guard let desired, let session = outbound[node] else { return true }
-            guard let state = desired[node] else {
+            guard var state = desired[node] else {
                 // The copy of the store may not include a new node yet.
                 return session.sent == nil && !desired.isRemoved(node)
+            }
+            if let manager = desired.onlyManager {
+                state.isolatedNodes.formUnion(node == manager ? lateWorkers : lateWorkers.contains(node) ? [manager] : [])
             }
             guard state != session.sent else { return true }
             outbound[node]?.sent = state
@@ -122,10 +136,9 @@ final class Sessions: Sendable {
     func recordReport(_ report: NodeReport, from node: String, address: IPAddress?) {
         update { inner in
             inner.outbound[node]?.report = (report, address)
+            inner.gossip.record(node, age: report.gossipAge, now: now())
             // The report would make the node ready again.
             if inner.monitor.isStopping(node), report.failure.isEmpty { return }
-            // Releases with older swarm versions may not announce their upgrade.
-            if report.versions.newest < SupportedVersions.ofThisRelease.newest { inner.monitor.expect(.upgrade, of: node) }
             inner.updates.add(report, from: address, of: node)
         }
     }
@@ -133,6 +146,14 @@ final class Sessions: Sendable {
     /// Returns true if the node has reported that it can run no tasks.
     func hasReportedFailure(_ node: String) -> Bool {
         inner.withLock { $0.outbound[node]?.report?.contents.failure.isEmpty == false }
+    }
+
+    /// Records a node that waits for its upgrade.
+    func recordOtherRelease(of node: String) {
+        update { inner in
+            inner.monitor.expect(.upgrade, of: node)
+            inner.updates.add(.otherRelease, of: node)
+        }
     }
 
     func recordLeave(of node: String) {
@@ -160,7 +181,10 @@ final class Sessions: Sendable {
     func expect(_ nodes: some Sequence<String>, forget removed: some Sequence<String>) {
         inner.withLock { inner in
             for id in nodes { inner.monitor.expect(id, now: now()) }
-            for id in removed { inner.monitor.forget(id) }
+            for id in removed {
+                inner.monitor.forget(id)
+                inner.gossip.forget(id)
+            }
         }
     }
 
@@ -199,6 +223,7 @@ final class Sessions: Sendable {
         for expired in inner.withLock({ $0.ends.values.filter { $0.until < time } }) { expired.end() }
         update { inner in
             let now = now()
+            inner.updateLateWorkers(now: now)
             for node in inner.monitor.check(now: now) { inner.updates.add(.failed, of: node) }
             for node in inner.monitor.takeSilent(now: now) {
                 inner.updates.add(node.hasConnected ? .silent : .unknown, of: node.id)

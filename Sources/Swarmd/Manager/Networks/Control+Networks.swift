@@ -43,7 +43,7 @@ extension Control {
             guard let cluster = state.cluster else { throw APIError.noCluster }
             let transaction = try Transaction.creating(
                 spec, id: id, now: now(), allocations: state.allocations[StoreKey.networkAllocations], cluster: cluster,
-                networks: networks, nodes: state.nodes.inOrder.map(\.value), host: hostNetworks(), version: state.version)
+                networks: networks, nodes: state.nodes.inOrder.map(\.value), host: hostNetworks())
             let conflict = try await objects.attempt(transaction)
             if conflict?.condition.key == name { throw taken }
             return conflict == nil

@@ -37,7 +37,7 @@ extension Control {
     func detailed(_ network: Network, in state: ClusterState, _ tasks: [String: Versioned<TaskRecord>]) -> NetworkResource {
         var resource = network.apiObject
         let attached = tasks.values.lazy.map(\.value).filter { $0.networks.contains { $0.networkID == network.id } }
-        let tasks = Dictionary(grouping: attached.map { $0.seen(in: state) }, by: \.serviceID)
+        let tasks = Dictionary(grouping: attached, by: \.serviceID)
         var services: [String: NetworkResource.ServiceInfo] = [:]
         for service in state.services.values.map(\.value) {
             let members = (tasks[service.id] ?? []).filter { !$0.status.state.isTerminal && $0.status.state >= .assigned }

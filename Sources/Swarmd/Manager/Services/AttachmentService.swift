@@ -54,9 +54,7 @@ struct AttachmentService: WireAttachments.SimpleServiceProtocol {
             id: Identifier.make(using: &generator), now: now(), container: wire.containerName.isEmpty ? nil : wire.containerName,
             nodeID: node,
             network: network.value.id, aliases: wire.aliases, nameservers: wire.nameservers)
-        return AttachmentRequest(
-            task: task, address: address, revision: network.version,
-            mayShareAddress: state.version.number >= SwarmVersion.localNetworks)
+        return AttachmentRequest(task: task, address: address, revision: network.version)
     }
 
     private func caller(_ context: ServerContext) throws -> (String, LeaderTerm) {

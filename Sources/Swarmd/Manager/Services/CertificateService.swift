@@ -41,7 +41,7 @@ struct CertificateService: WireCertificateAuthority.SimpleServiceProtocol {
     ) async throws -> WireIssueNodeCertificateResponse {
         let cluster = try await objects.cluster().value
         let role = try Self.role(of: request.token, in: cluster)
-        try SupportedVersions(request.versions).check(role, in: try await objects.version())
+        try request.versions.requireCurrent()
         guard let availability = Availability(rawValue: request.availability.isEmpty ? "active" : request.availability) else {
             throw RPCError(code: .invalidArgument, message: "invalid Availability: \"\(request.availability)\"")
         }

@@ -34,19 +34,23 @@ struct DispatcherService: WireDispatcher.SimpleServiceProtocol {
                     + "host join again")
         }
         let address = context.callerAddress
-        // The node's messages tell which format it understands.
-        let (formats, format) = AsyncStream<MessageFormat>.makeStream(bufferingPolicy: .bufferingOldest(1))
+        // Assignments follow the first report, which has the node's version.
+        let (reports, reported) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingOldest(1))
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
                 do {
                     for try await message in request {
                         guard sessions.isCurrent(node, session: session) else { break }
+                        if case .report(let report) = message.message {
+                            try report.versions.requireCurrent()
+                            reported.yield()
+                        }
                         sessions.recordMessage(from: node, session: session)
-                        if case .report(let report) = message.message { format.yield(report.format) }
                         try handle(message, from: node, address: address, term, send: send)
                     }
                     queue.finish()
                 } catch {
+                    if error is UnsupportedVersion { sessions.recordOtherRelease(of: node) }
                     if error is MalformedMessage || error is UnsupportedVersion {
                         warnings.warn(node, "refused a report: \(error)")
                     }
@@ -54,8 +58,8 @@ struct DispatcherService: WireDispatcher.SimpleServiceProtocol {
                 }
             }
             group.addTask {
-                for await format in formats.prefix(1) {
-                    try await sendAssignments(to: node, from: term.orchestration.assignments, format, send)
+                for await _ in reports.prefix(1) {
+                    try await sendAssignments(to: node, from: term.orchestration.assignments, send)
                 }
                 queue.finish()
             }
@@ -78,7 +82,6 @@ struct DispatcherService: WireDispatcher.SimpleServiceProtocol {
         switch message.message {
         case .report(let wire):
             var report = try NodeReport(wire)
-            if let swarm = view.current?.version { try report.versions.check(.worker, in: swarm) }
             if isTaken(report.tunnelKeyText, by: node) {
                 warnings.warn(node, "a node reports the WireGuard key of another one, and is left out of encrypted networks")
                 report.tunnelKey = []
@@ -100,7 +103,7 @@ struct DispatcherService: WireDispatcher.SimpleServiceProtocol {
 
     /// Sends the node's tasks and networks whenever they change, until the node has fallen too far behind and needs a new session.
     private func sendAssignments(
-        to node: String, from table: AssignmentTable, _ format: MessageFormat, _ send: @Sendable (WireManagerMessage) -> Void
+        to node: String, from table: AssignmentTable, _ send: @Sendable (WireManagerMessage) -> Void
     ) async throws {
         var tracker = AssignmentTracker()
         var cursor = NetworkChangeLog.Cursor()
@@ -108,7 +111,7 @@ struct DispatcherService: WireDispatcher.SimpleServiceProtocol {
             guard let tasks = table.tasks(of: node), let state = view.current else { continue }
             guard let network = table.networkChanges(of: node, since: &cursor, in: state) else { return }
             guard let assignments = tracker.next(tasks, network: network, in: state) else { continue }
-            for message in try assignments.wire(format) { send(.with { $0.assignments = message }) }
+            for message in try assignments.wire() { send(.with { $0.assignments = message }) }
             // Collects changes that follow each other closely into one message.
             try await Task.sleep(for: .milliseconds(10))
         }

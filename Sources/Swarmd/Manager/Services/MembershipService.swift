@@ -23,7 +23,7 @@ struct MembershipService: WireMembership.SimpleServiceProtocol {
             guard node.desiredRole == .manager else {
                 throw RPCError(code: .permissionDenied, message: "node \(node.id) is being demoted to worker")
             }
-            try SupportedVersions(request.versions).check(.manager, in: try await objects.version())
+            try request.versions.requireCurrent()
             guard let address = HostPort(request.address) else {
                 throw RPCError(code: .invalidArgument, message: "invalid address of the manager")
             }
@@ -89,7 +89,7 @@ struct MembershipService: WireMembership.SimpleServiceProtocol {
         }
         return .with {
             $0.clusterID = cluster.id
-            $0.electionSeconds = cluster.electionSeconds ?? 0
+            $0.electionSeconds = cluster.spec.electionSeconds
             $0.dataKey = dataKeys.bytes
             $0.peerAuthority = Data(keys.trustedAuthorities.utf8)
             $0.peerCertificate = Data(credentials.certificatePEM.utf8)

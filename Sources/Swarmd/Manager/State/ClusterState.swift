@@ -46,14 +46,6 @@ public struct ClusterState: Sendable {
         nodes.values.lazy.map(\.value).filter { $0.manager != nil }.sorted { $0.id < $1.id }
     }
 
-    /// The newest version that all managers support; nil if the swarm has it already, or while a manager is down.
-    var nextVersion: SwarmVersion? {
-        guard !hasUnreadableNodes, managers.allSatisfy({ $0.state == .ready }),
-            let newest = managers.map({ $0.newestVersion ?? SwarmVersion.first.number }).min(), newest > version.number
-        else { return nil }
-        return SwarmVersion(newest)
-    }
-
     mutating func apply(_ change: StoreChange) {
         do {
             try read(change)

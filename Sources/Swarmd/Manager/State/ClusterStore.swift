@@ -49,7 +49,7 @@ public struct ClusterStore: Sendable {
     /// while this manager was away, it counts as supported.
     public func requireSupport() async throws(UnsupportedVersion) {
         guard let version = try? await self.version() else { return }
-        try SupportedVersions.ofThisRelease.check(.manager, in: version)
+        try version.requireSupport()
     }
 
     public func node(_ id: String) async throws -> Versioned<Node>? { try await read(StoreKey.node(id)) }
@@ -193,7 +193,7 @@ extension ClusterStore {
         var transaction = Transaction()
         transaction.require(absent: StoreKey.cluster)
         try transaction.put(cluster)
-        try transaction.put(SwarmVersion.newest)
+        try transaction.put(SwarmVersion.current)
         try transaction.put(node)
         var generator = SystemRandomNumberGenerator()
         let ingress = try Transaction.creating(
@@ -253,7 +253,6 @@ extension ClusterStore {
         if request.defaultAddressPool?.isEmpty == false {
             (cluster.defaultAddressPool, cluster.subnetSize) = (plan.defaultAddressPool, plan.subnetSize)
         }
-        cluster.hasHeartbeatPeriod = plan.hasHeartbeatPeriod ?? cluster.hasHeartbeatPeriod
         if request.dataPathPort ?? 0 != 0 { cluster.dataPathPort = plan.dataPathPort }
         guard cluster != current.value else { return }
         cluster.touch(now)
@@ -261,18 +260,5 @@ extension ClusterStore {
         transaction.require(StoreKey.cluster, modRevision: current.version)
         try transaction.put(cluster)
         try await commit(transaction)
-    }
-
-    /// Turns a manager that leaves the swarm into a worker that is down.
-    public func markAsLeft(_ id: String, now: Timestamp) async throws {
-        try await changeNode(id) { node in
-            var node = node
-            node.manager = nil
-            node.role = .worker
-            node.spec.role = NodeRole.worker.rawValue
-            (node.state, node.message) = (.down, "")
-            node.touch(now)
-            return node
-        }
     }
 }

@@ -25,8 +25,6 @@ public struct NodeNetworks: Codable, Sendable, Equatable {
     /// All tasks in each network, on any node.
     public var endpoints: [Key: EndpointAssignment] = [:]
     public var services: [Key: ServiceAssignment] = [:]
-    /// True in a faithful swarm. The node sets it itself.
-    public var isFaithful: Bool?
 
     public init() {}
 }

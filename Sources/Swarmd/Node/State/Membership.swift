@@ -17,8 +17,7 @@ struct Membership: Codable, Sendable, Equatable {
     var interface: String?
     /// The backup from which the next start restores the swarm.
     var backup: String?
-    /// Copies of the swarm's settings, which the node needs before it reaches a leader.
-    var isFaithful: Bool?
+    /// A copy of the swarm's setting, which the node needs before it reaches a leader; nil for the default.
     var electionSeconds: UInt32?
     /// True if Docker would have saved the node's address: after `swarm init`, and after a join that names one.
     var hasFixedAddress: Bool?
@@ -61,13 +60,17 @@ extension Membership {
         return changed
     }
 
+    /// True for the only manager of a swarm. It goes on working with another address, and goes on advertising the former one.
+    var isOnlyManager: Bool { hasStore && managers.count <= 1 }
+
     /// The address at which the node reaches its own manager; nil on workers. The advertised one may lead here only from outside,
-    /// like a forwarded port.
+    /// like a forwarded port, or not at all any more.
     var ownManager: HostPort? {
         guard hasStore, let listen = HostPort(listenAddress), let advertise = HostPort(advertiseAddress) else { return nil }
         guard listen.isAnyAddress else { return listen }
         let loopback = advertise.host.contains(":") ? "::1" : "127.0.0.1"
-        return HostPort(host: interface == nil ? loopback : advertise.host, port: listen.port)
+        let isLocal = interface != nil && HostAddresses.current().interface(of: advertise.host) != nil
+        return HostPort(host: isLocal ? advertise.host : loopback, port: listen.port)
     }
 
     /// Returns the membership with the host's new address; nil if the address need not change.
@@ -96,12 +99,12 @@ extension Membership {
     ///
     /// The other managers never learn a manager's new address. A worker looks for its address when its engine starts, unless it is fixed.
     func keepsFormerAddress(after moved: Membership, atEngineStart addresses: HostAddresses) -> Bool {
-        hasStore ? managers.count > 1 : hasFixedAddress == true || self.moved(to: addresses) != moved
+        hasStore || hasFixedAddress == true || self.moved(to: addresses) != moved
     }
 
     /// Returns true if the host has a new address that lasts for a moment: an interface may have several in turn while it is set up.
     func hasMoved() async -> Bool {
-        guard let first = moved(to: .current()) else { return false }
+        guard !isOnlyManager, let first = moved(to: .current()) else { return false }
         try? await Task.sleep(for: .milliseconds(500))
         return moved(to: .current()) == first
     }

@@ -28,11 +28,8 @@ struct AddressAllocator {
 
     func contains(network: String) -> Bool { networks[network] != nil || localNetworks[network] != nil }
 
-    /// Returns true if a network has this many free addresses, or leaves them to the engines.
-    func hasRoom(for count: Int, in network: String) -> Bool { count <= networks[network]?.pool.available ?? .max }
-
     /// Returns the networks that a task has to join.
-    func networkIDs(of task: TaskRecord) -> [String] { task.spec.networkIDs + ingress(for: task.endpoint) }
+    private func networkIDs(of task: TaskRecord) -> [String] { task.spec.networkIDs + ingress(for: task.endpoint) }
 
     private var networks: [String: Entry] = [:]
     /// Networks in which each node's engine chooses the addresses.
@@ -165,8 +162,8 @@ struct AddressAllocator {
         return (address, entry.pool.block.text(of: address))
     }
 
-    /// Reserves a requested address.
-    private mutating func reserve(_ address: IPv4Address, in id: String, sharing: Bool) throws(Failure) -> (
+    /// Reserves a requested address. Standalone containers may share one.
+    private mutating func reserve(_ address: IPv4Address, in id: String) throws(Failure) -> (
         IPv4Address, text: String
     ) {
         guard let entry = networks[id] else { throw Failure(reason: "network \(id) not found") }
@@ -174,7 +171,7 @@ struct AddressAllocator {
         guard block.hosts.contains(address.number) else {
             throw Failure(reason: "invalid address \(address): not a host address in subnet \(block) of network \(name)")
         }
-        guard sharing && entry.containers[address] != nil || networks[id]?.pool.reserve(address) == true else {
+        guard entry.containers[address] != nil || networks[id]?.pool.reserve(address) == true else {
             throw Failure(reason: "Address already in use: \(address) in network \(name)")
         }
         return (address, block.text(of: address))
@@ -220,11 +217,10 @@ struct AddressAllocator {
     ///
     /// - Parameters:
     ///   - requested: Addresses to use, by network; any address in the others.
-    ///   - sharing: Accepts requested addresses that standalone containers have.
     ///   - withNode: False leaves the node's addresses to a later call.
     /// - Throws: If a network is full or a requested address is not available. Then nothing stays allocated.
     mutating func attach(
-        _ task: TaskRecord, requested: [String: IPv4Address] = [:], sharing: Bool = false, withNode: Bool = true
+        _ task: TaskRecord, requested: [String: IPv4Address] = [:], withNode: Bool = true
     ) throws(Failure) -> (TaskRecord, [NetworkPeer]) {
         var (task, peers) = (task, [NetworkPeer]())
         var allocated: [(network: String, address: IPv4Address)] = []
@@ -236,7 +232,7 @@ struct AddressAllocator {
                     continue
                 }
                 let (address, text) =
-                    if let wanted = requested[id] { try reserve(wanted, in: id, sharing: sharing) } else { try allocate(in: id) }
+                    if let wanted = requested[id] { try reserve(wanted, in: id) } else { try allocate(in: id) }
                 allocated.append((id, address))
                 task.networks.append(TaskRecord.Attachment(networkID: id, addresses: [text], aliases: aliases))
             }

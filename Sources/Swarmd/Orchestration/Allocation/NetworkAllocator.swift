@@ -17,13 +17,19 @@ public struct NetworkAllocator {
     private let host: [IPv4Block]
     /// The VNI allocated last. VNIs are reused as late as possible, because nodes may not have removed the former network yet.
     private let last: UInt32?
+    /// The subnet allocated last. For the same reason, the search continues behind it, as Docker's does.
+    private let lastSubnet: IPv4Block?
 
-    public init(cluster: Cluster, networks: [Network], nodes: [IPAddress], host: [IPv4Block] = [], last: UInt32?) {
+    public init(
+        cluster: Cluster, networks: [Network], nodes: [IPAddress], host: [IPv4Block] = [], last: UInt32?,
+        lastSubnet: IPv4Block? = nil
+    ) {
         self.cluster = cluster
         self.networks = networks
         self.nodes = nodes
         self.host = host
         self.last = last
+        self.lastSubnet = lastSubnet
     }
 
     /// - Throws: if the request is invalid, or no subnet or VNI is left.
@@ -48,7 +54,7 @@ public struct NetworkAllocator {
             + nodeAddresses.map { IPv4Block(containing: $0, length: 32) }
         return Set(host.map(\.length) + [32]).sorted().lazy.compactMap { length in
             SubnetAllocator.next(
-                from: pools, length: subnetLength, avoiding: taken + host.filter { $0.length >= length })
+                from: pools, length: subnetLength, after: lastSubnet, avoiding: taken + host.filter { $0.length >= length })
         }.first
     }
 

@@ -20,9 +20,6 @@ struct Plan {
     private(set) var wakeTime: Timestamp?
     /// True if the service itself can be deleted.
     var isDeleted = false
-    var isFaithful = false
-    /// The kindnesses that the changes rely on.
-    var kindnesses: Set<Kindness> = []
 
     init(_ service: Service, tasks: [TaskRecord], nodes: [String: Node], now: Timestamp, makeID: @escaping () -> String) {
         self.service = service
@@ -156,7 +153,7 @@ extension Plan {
         stopReplacedTasks()
         startReadyTasks()
         // Docker's limit does not apply to jobs.
-        pruneHistory(limit: isFaithful && isJob ? -1 : history)
+        pruneHistory(limit: isJob ? -1 : history)
     }
 }
 
@@ -270,9 +267,7 @@ extension Plan {
     private mutating func reconcileGlobalJob() {
         removeEarlierIterations()
         // Docker keeps no history of a global job's earlier runs.
-        for task in tasks.values where isFaithful && isEarlierIteration(task) { advance(task.id, .remove) }
-        let run = tasks.values.filter { !isEarlierIteration($0) }
-        let hasFinished = !run.isEmpty && run.allSatisfy { $0.status.state == .complete }
+        for task in tasks.values where isEarlierIteration(task) { advance(task.id, .remove) }
         let requirements = TaskRequirements(service)
         replaceFailed(mayMove: false)
         let present = slots
@@ -282,8 +277,7 @@ extension Plan {
         {
             let members = present[.node(node.id)] ?? []
             // Docker forgets the tasks that it has given up, so it repeats a failed one whatever the restart policy says.
-            guard !members.contains(where: { !isEarlierIteration($0) && (!isFaithful || isWanted($0)) }) else { continue }
-            if hasFinished, !isFaithful { kindnesses.insert(.globalJobOnLaterNode) }
+            guard !members.contains(where: { !isEarlierIteration($0) && isWanted($0) }) else { continue }
             create(.node(node.id), desired: targetState)
         }
     }

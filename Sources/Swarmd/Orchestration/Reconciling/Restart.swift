@@ -50,52 +50,30 @@ extension Plan {
                     reconcileAgain(at: start)
                     continue
                 }
-                let newer = members.filter { isWanted($0) && $0.id != task.id && $0.createdAt >= task.createdAt }
-                let hasSubstitute = members.contains {
-                    $0.id != task.id && $0.status.state == .running && isWanted($0) && !needsReplacement($0)
-                }
-                if !isFaithful, task.status.state == .running, mayMove, startsFirst, !hasStopped(task), !hasSubstitute,
-                    mayRestart(task)
-                {
-                    // With `start-first`, the task runs until its replacement does (`stopReplacedTasks`), so draining a node
-                    // causes no downtime. During an update, the slot's old task may serve as the replacement.
-                    if newer.isEmpty {
-                        create(slot, desired: targetState)
-                        kindnesses.insert(.drainWithoutOutage)
-                    }
-                    continue
-                }
+                let hasSuccessor = members.contains { isWanted($0) && $0.id != task.id && $0.createdAt >= task.createdAt }
                 advance(task.id, .shutdown)
-                guard newer.isEmpty, hasEnded || mayMove else { continue }
-                guard mayRestart(task) else {
-                    if !isFaithful, service.mode == .globalJob { kindnesses.insert(.globalJobWithoutRepetition) }
-                    continue
-                }
+                guard !hasSuccessor, hasEnded || mayMove, mayRestart(task) else { continue }
                 // A global service gets its task again when the node accepts one.
                 if !isJob, case .node(let id) = slot, nodes[id]?.isPaused == true { continue }
                 // Docker also delays the replacement of a task whose node is lost.
                 let isDrained = task.nodeID.flatMap { nodes[$0] }?.spec.availability == Availability.drain.rawValue
-                let start = now + (hasEnded || isFaithful && !isDrained ? restartDelay(of: task) : .zero)
+                let start = now + (hasEnded || !isDrained ? restartDelay(of: task) : .zero)
                 create(slot, desired: .ready, startsAfter: start)
             }
         }
     }
 
-    /// Leaves one running task in each slot: one that matches the spec, if possible, and the newest of several. If all running tasks have
-    /// to move, the newest stays until its replacement runs.
+    /// Stops the tasks of a slot that another one has replaced: all that it supersedes, and those of the same spec that are older.
     mutating func stopReplacedTasks() {
         for members in slots.values {
             let wanted = members.filter { isWanted($0) && !(isJob && $0.status.state == .complete) }
             guard wanted.count > 1 else { continue }
-            let running = wanted.filter { $0.status.state == .running }
-            let staying = running.filter { !needsReplacement($0) }
-            guard let kept = staying.last(where: isUpToDate) ?? staying.last ?? running.last else { continue }
-            let isCurrent = isUpToDate(kept)
-            for task in wanted where task.id != kept.id {
-                // A newer task replaces the running one once it runs itself, unless a rollback has made it useless.
-                let isReplacement = task.createdAt > kept.createdAt && !(isCurrent && !isUpToDate(task))
-                if !isReplacement { advance(task.id, .shutdown) }
+            let current = wanted.filter(isUpToDate)
+            if current.contains(where: supersedesOutdatedTasks) {
+                for task in wanted where !isUpToDate(task) { advance(task.id, .shutdown) }
             }
+            guard let kept = current.last(where: { $0.status.state == .running }) else { continue }
+            for task in current where task.createdAt < kept.createdAt { advance(task.id, .shutdown) }
         }
     }
 

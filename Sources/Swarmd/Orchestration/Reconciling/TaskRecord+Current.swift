@@ -2,10 +2,8 @@ import SwarmModel
 
 extension TaskRecord {
     /// Returns true if the task matches the service's current spec, so that no update would replace it.
-    public func isCurrent(of service: Service, on node: Node?, isFaithful: Bool = false) -> Bool {
+    public func isCurrent(of service: Service, on node: Node?) -> Bool {
         let nodes = node.map { [$0.id: $0] } ?? [:]
-        var plan = Plan(service, tasks: [], nodes: nodes, now: updatedAt, makeID: { "" })
-        plan.isFaithful = isFaithful
-        return plan.isUpToDate(self)
+        return Plan(service, tasks: [], nodes: nodes, now: updatedAt, makeID: { "" }).isUpToDate(self)
     }
 }

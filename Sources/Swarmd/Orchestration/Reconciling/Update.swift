@@ -37,36 +37,27 @@ extension Plan {
     /// Returns true if the task matches the current spec.
     func isUpToDate(_ task: TaskRecord) -> Bool {
         if task.specVersion == service.specVersion { return true }
-        if isFaithful, staysAfterChangeOfPlacement(task) { return true }
+        if staysAfterChangeOfPlacement(task) { return true }
         guard task.endpoint == service.spec.endpoint else { return false }
         // Other credentials only matter to a task that may still lack its image.
         let hasImage = task.desiredState <= .running && task.status.state >= .ready && task.status.state <= .running
         guard hasImage || task.registryAuth == service.registryAuth else { return false }
-        if task.spec == service.spec.taskTemplate { return true }
         // Docker compares specs literally, even the order of mounts.
-        if isFaithful { return false }
-        var (old, new) = (task.spec.withoutEmptyObjects, service.spec.taskTemplate.withoutEmptyObjects)
-        if old.placement != new.placement {
-            // If only the placement has changed, tasks may stay on nodes that the new one allows.
-            guard let node = task.nodeID.flatMap({ nodes[$0] }), TaskRequirements(service).mismatch(with: node) == nil else {
-                return false
-            }
-            old.placement = nil
-            new.placement = nil
-        }
-        return old == new
+        return task.spec == service.spec.taskTemplate
     }
 
-    /// The cases in which Docker would decide otherwise whether the spec replaces a task.
-    var kindnessesOfUpdate: Set<Kindness> {
-        guard !isJob else { return [] }
-        var docker = self
-        docker.isFaithful = true
-        return Set(
-            tasks.values.filter(isWanted).compactMap { task in
-                let isKept = isUpToDate(task)
-                return isKept == docker.isUpToDate(task) ? nil : isKept ? .updateKeepsTask : .updateReplacesTask
-            })
+    /// Returns true if a task that matches the spec ends the others in its slot.
+    ///
+    /// With `start-first`, these include the tasks of all overtaken updates. Only the task that the update has created ends them, once it
+    /// runs. If it fails and pauses the update, they stay. Any other update that finds a matching task ends them at once.
+    func supersedesOutdatedTasks(_ task: TaskRecord) -> Bool {
+        let isOfThisSpec = task.specVersion == service.specVersion
+        let hasArrived = isOfThisSpec && task.startsAfter == nil && task.status.state == .running
+        return switch updateState {
+        case .updating, .rollbackStarted: hasArrived || !isOfThisSpec
+        case .paused, .rollbackPaused: hasArrived
+        case .completed, .rollbackCompleted, nil: true
+        }
     }
 
     /// Returns true if only the placement differs, and its constraints allow the task's node. Docker then overlooks other ports
@@ -91,7 +82,7 @@ extension Plan {
     mutating func continueUpdate() {
         guard updateState != .paused, updateState != .rollbackPaused else { return }
         let policy = UpdatePolicy(isRollback ? service.spec.rollbackConfig : service.spec.updateConfig)
-        let outdated = updatableSlots.filter { isOutdated($0.value, policy) }
+        let outdated = updatableSlots.filter { !$0.value.contains(where: isUpToDate) }
         if updateState != .updating, updateState != .rollbackStarted {
             guard !outdated.isEmpty else { return }
             service.updateStatus = SwarmService.UpdateStatus(
@@ -104,9 +95,6 @@ extension Plan {
         let free = policy.parallelism.map { max(0, $0 - updating) } ?? outdated.count
         for (slot, members) in outdated.sorted(by: { $0.key < $1.key }).prefix(free) {
             if policy.startsFirst {
-                // One old task runs until the new one does. Tasks of an earlier, unfinished update stop at once.
-                let running = members.first { $0.status.state == .running }
-                for task in members where task.id != running?.id { advance(task.id, .shutdown) }
                 create(slot, desired: .running)
             } else {
                 for task in members { advance(task.id, .shutdown) }
@@ -124,16 +112,6 @@ extension Plan {
             return
         }
         service.updateStatus?.startedAt = newest + .nanoseconds(1)
-    }
-
-    /// Returns true if the update has to replace the tasks of a slot.
-    private func isOutdated(_ members: [TaskRecord], _ policy: UpdatePolicy) -> Bool {
-        let current = members.filter(isUpToDate)
-        guard !current.isEmpty else { return true }
-        // Only `start-first` lets a new task wait beside an old one, possibly for resources that the old one holds. The user may have
-        // changed the order meanwhile.
-        return !policy.startsFirst && !current.contains { $0.status.state == .running }
-            && members.contains { $0.status.state == .running }
     }
 
     /// The slots that an update covers, with the tasks that it replaces: those that the service needs, or the last one of a finished

@@ -13,8 +13,6 @@ public struct Scheduler: Sendable {
     /// Node IDs by task ID.
     private var nodeByTask: [String: String] = [:]
 
-    var isFaithful = false
-
     /// The beginning of the reason for which a task stays pending.
     static let noSuitableNode = "no suitable node"
 
@@ -68,7 +66,7 @@ public struct Scheduler: Sendable {
     /// Assigns tasks without a node; all must belong to one version of a service.
     public mutating func place(_ tasks: [TaskRecord], now: Timestamp) -> [Decision] {
         guard let first = tasks.first else { return [] }
-        let requirements = TaskRequirements(first, isFaithful: isFaithful)
+        let requirements = TaskRequirements(first)
         var rejections: [RejectionReason: Int] = [:]
         var candidates: [SpreadTree.Candidate] = []
         let preferences = (first.spec.placement?.preferences ?? []).compactMap { $0.spread?.descriptor }.map(
@@ -106,21 +104,13 @@ public struct Scheduler: Sendable {
         guard let node = task.nodeID, let index = indices[node] else {
             return .impossible(task: task.id, reason: Self.explain([:]))
         }
-        let requirements = TaskRequirements(task, isFaithful: isFaithful)
+        let requirements = TaskRequirements(task)
         if let reason = requirements.rejection(by: nodes[index]) {
-            return .impossible(task: task.id, reason: isFaithful ? reason.text(1) : Self.explain([reason: 1]))
+            return .impossible(task: task.id, reason: reason.text(1))
         }
         var task = task
         assign(&task, to: index, requirements, message: "scheduler confirmed task can run on preassigned node", now)
         return .assigned(task)
-    }
-
-    /// Returns true if a task reserves zero units of a generic resource, and its node has no free one.
-    func lacksUnreservedResource(of task: TaskRecord) -> Bool {
-        Resources(reservedBy: task.spec).generic.contains { kind, wanted in
-            guard wanted.total == 0, let index = task.nodeID.flatMap({ indices[$0] }) else { return false }
-            return nodes[index].free.generic[kind]?.total ?? 0 <= 0
-        }
     }
 
     private mutating func assign(

@@ -49,11 +49,11 @@ struct TaskRequirements: Sendable {
     private let maxReplicas: Int
     private let plugins: [(kind: String, name: String)]
 
-    /// - Parameter isFaithful: Docker wants a free unit even of a generic resource of which a task reserves none.
-    init(_ task: TaskRecord, isFaithful: Bool = false) {
+    init(_ task: TaskRecord) {
         self.init(
             service: task.serviceID, version: task.specVersion, labels: task.serviceLabels, task.spec, task.endpoint)
-        for (kind, wanted) in needed.generic where isFaithful && wanted.total == 0 { needed.generic[kind]?.count = 1 }
+        // Docker wants a free unit even of a generic resource of which a task reserves none.
+        for (kind, wanted) in needed.generic where wanted.total == 0 { needed.generic[kind]?.count = 1 }
     }
 
     init(_ service: Service) {

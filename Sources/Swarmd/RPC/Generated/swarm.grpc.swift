@@ -4,11 +4,8 @@
 /// A node may contact any manager. Requests that only the leader can answer are refused by the others with UNAVAILABLE and the
 /// leader's address in the trailer `swarm-leader`, which is empty if there is no leader.
 ///
-/// Nodes of different releases work together. Fields are only added, never removed or given another meaning, and receivers ignore unknown
-/// ones. Requests name the versions of a swarm that the node supports: see `SupportedVersions` in SwarmVersion.swift.
-///
-/// The first release knows some parts of a session's messages only as JSON. They are bytes here, which contain either the message that the
-/// comment names, or its JSON: see `MessageFormat`.
+/// All nodes of a swarm have one version, which their requests name: see SwarmVersion.swift. The fields that lead to `Versions` keep their
+/// numbers, so that nodes of any two releases refuse each other with a reason.
 
 // DO NOT EDIT.
 // swift-format-ignore-file
@@ -1290,7 +1287,7 @@ extension WireDispatcher {
         ///
         /// > Source IDL Documentation:
         /// >
-        /// > Announces that the node leaves the swarm.
+        /// > Announces that the node has given up an attempt to join.
         ///
         /// - Parameters:
         ///   - request: A streaming request of `WireLeaveRequest` messages.
@@ -1377,7 +1374,7 @@ extension WireDispatcher {
         ///
         /// > Source IDL Documentation:
         /// >
-        /// > Announces that the node leaves the swarm.
+        /// > Announces that the node has given up an attempt to join.
         ///
         /// - Parameters:
         ///   - request: A request containing a single `WireLeaveRequest` message.
@@ -1463,7 +1460,7 @@ extension WireDispatcher {
         ///
         /// > Source IDL Documentation:
         /// >
-        /// > Announces that the node leaves the swarm.
+        /// > Announces that the node has given up an attempt to join.
         ///
         /// - Parameters:
         ///   - request: A `WireLeaveRequest` message.
@@ -1705,7 +1702,7 @@ extension WireDispatcher {
         ///
         /// > Source IDL Documentation:
         /// >
-        /// > Announces that the node leaves the swarm.
+        /// > Announces that the node has given up an attempt to join.
         ///
         /// - Parameters:
         ///   - request: A request containing a single `WireLeaveRequest` message.
@@ -1829,7 +1826,7 @@ extension WireDispatcher {
         ///
         /// > Source IDL Documentation:
         /// >
-        /// > Announces that the node leaves the swarm.
+        /// > Announces that the node has given up an attempt to join.
         ///
         /// - Parameters:
         ///   - request: A request containing a single `WireLeaveRequest` message.
@@ -1965,7 +1962,7 @@ extension WireDispatcher.ClientProtocol {
     ///
     /// > Source IDL Documentation:
     /// >
-    /// > Announces that the node leaves the swarm.
+    /// > Announces that the node has given up an attempt to join.
     ///
     /// - Parameters:
     ///   - request: A request containing a single `WireLeaveRequest` message.
@@ -2090,7 +2087,7 @@ extension WireDispatcher.ClientProtocol {
     ///
     /// > Source IDL Documentation:
     /// >
-    /// > Announces that the node leaves the swarm.
+    /// > Announces that the node has given up an attempt to join.
     ///
     /// - Parameters:
     ///   - message: request message to send.

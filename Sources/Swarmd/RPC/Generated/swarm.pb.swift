@@ -14,11 +14,8 @@
 /// A node may contact any manager. Requests that only the leader can answer are refused by the others with UNAVAILABLE and the
 /// leader's address in the trailer `swarm-leader`, which is empty if there is no leader.
 ///
-/// Nodes of different releases work together. Fields are only added, never removed or given another meaning, and receivers ignore unknown
-/// ones. Requests name the versions of a swarm that the node supports: see `SupportedVersions` in SwarmVersion.swift.
-///
-/// The first release knows some parts of a session's messages only as JSON. They are bytes here, which contain either the message that the
-/// comment names, or its JSON: see `MessageFormat`.
+/// All nodes of a swarm have one version, which their requests name: see SwarmVersion.swift. The fields that lead to `Versions` keep their
+/// numbers, so that nodes of any two releases refuse each other with a reason.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials
@@ -93,7 +90,7 @@ public nonisolated struct WireIssueNodeCertificateRequest: Sendable {
   fileprivate var _versions: WireVersions? = nil
 }
 
-/// The versions of a swarm that a node supports. Missing for 1 only.
+/// The versions that a node speaks. Both are its `SwarmVersion`.
 public nonisolated struct WireVersions: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -401,46 +398,76 @@ public nonisolated struct WireHeartbeat: Sendable {
 }
 
 /// A node's description of itself.
-public nonisolated struct WireNodeReport: Sendable {
+public nonisolated struct WireNodeReport: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  /// NodeDescription
-  public var encodedDescription: Data = Data()
+  public var node: WireNodeDescription {
+    get {_storage._node ?? WireNodeDescription()}
+    set {_uniqueStorage()._node = newValue}
+  }
+  /// Returns true if `node` has been explicitly set.
+  public var hasNode: Bool {_storage._node != nil}
+  /// Clears the value of `node`. Subsequent reads from it will return its default value.
+  public mutating func clearNode() {_uniqueStorage()._node = nil}
 
   /// IP address and port of the management port; managers only
-  public var address: String = String()
+  public var address: String {
+    get {_storage._address}
+    set {_uniqueStorage()._address = newValue}
+  }
 
   /// true for managers whose etcd member serves requests
-  public var serving: Bool = false
+  public var serving: Bool {
+    get {_storage._serving}
+    set {_uniqueStorage()._serving = newValue}
+  }
 
   /// IP address for overlay traffic, as in the request to join; empty to use the node's address
-  public var dataPath: String = String()
+  public var dataPath: String {
+    get {_storage._dataPath}
+    set {_uniqueStorage()._dataPath = newValue}
+  }
 
   /// WireGuard public key, 32 bytes; empty if the node has none
-  public var tunnelKey: Data = Data()
+  public var tunnelKey: Data {
+    get {_storage._tunnelKey}
+    set {_uniqueStorage()._tunnelKey = newValue}
+  }
 
   public var versions: WireVersions {
-    get {_versions ?? WireVersions()}
-    set {_versions = newValue}
+    get {_storage._versions ?? WireVersions()}
+    set {_uniqueStorage()._versions = newValue}
   }
   /// Returns true if `versions` has been explicitly set.
-  public var hasVersions: Bool {self._versions != nil}
+  public var hasVersions: Bool {_storage._versions != nil}
   /// Clears the value of `versions`. Subsequent reads from it will return its default value.
-  public mutating func clearVersions() {self._versions = nil}
+  public mutating func clearVersions() {_uniqueStorage()._versions = nil}
 
   /// why the node can run no tasks, such as an engine that does not respond; empty if it can
-  public var failure: String = String()
+  public var failure: String {
+    get {_storage._failure}
+    set {_uniqueStorage()._failure = newValue}
+  }
 
-  /// true if a firewall would keep this worker of a faithful swarm out of Docker's gossip
-  public var isolated: Bool = false
+  /// true if a firewall would keep this worker out of Docker's gossip
+  public var isolated: Bool {
+    get {_storage._isolated}
+    set {_uniqueStorage()._isolated = newValue}
+  }
+
+  /// the time since the node would have joined Docker's gossip
+  public var gossipMilliseconds: UInt64 {
+    get {_storage._gossipMilliseconds}
+    set {_uniqueStorage()._gossipMilliseconds = newValue}
+  }
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
 
-  fileprivate var _versions: WireVersions? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// NodeDescription of the Engine API. Its optional fields are optional here too.
@@ -709,16 +736,13 @@ public nonisolated struct WireDesiredNodeState: Sendable {
   /// PEM: the certificates to trust
   public var rootCertificate: Data = Data()
 
-  /// true if the swarm fails where Docker's Swarm mode fails
-  public var faithful: Bool = false
-
-  /// the store's election timeout; 0 for swarmd's own
+  /// the store's election timeout
   public var electionSeconds: UInt32 = 0
 
   /// true if the node is paused or drained
   public var unavailable: Bool = false
 
-  /// IDs of the nodes that have reported that they are isolated
+  /// IDs of the nodes that would be missing from this node's gossip
   public var isolated: [String] = []
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -811,17 +835,13 @@ public nonisolated struct WireAssignments: Sendable {
 
   public var removedConfigs: [String] = []
 
-  /// NetworkAssignment
-  public var networks: [Data] = []
+  public var networks: [WireNetworkAssignment] = []
 
-  /// PeerAssignment
-  public var peers: [Data] = []
+  public var peers: [WirePeerAssignment] = []
 
-  /// EndpointAssignment
-  public var endpoints: [Data] = []
+  public var endpoints: [WireEndpointAssignment] = []
 
-  /// ServiceAssignment
-  public var networkServices: [Data] = []
+  public var networkServices: [WireServiceAssignment] = []
 
   public var removedNetworks: [String] = []
 
@@ -1281,22 +1301,6 @@ public nonisolated struct WireTaskStatus: Sendable {
   public init() {}
 
   fileprivate var _container: WireTaskStatus.Container? = nil
-}
-
-/// TaskStatus of the first release, in its place.
-public nonisolated struct WireFirstTaskStatus: Sendable {
-  // SwiftProtobuf.Message conformance is added in an extension below. See the
-  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
-  // methods supported on all messages.
-
-  public var taskID: String = String()
-
-  /// JSON: TaskRecord.Status
-  public var status: Data = Data()
-
-  public var unknownFields = SwiftProtobuf.UnknownStorage()
-
-  public init() {}
 }
 
 /// Selects the logs of either a service or a task.
@@ -2120,68 +2124,125 @@ nonisolated extension WireHeartbeat: SwiftProtobuf.Message, SwiftProtobuf._Messa
 
 nonisolated extension WireNodeReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".NodeReport"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}encoded_description\0\u{1}address\0\u{1}serving\0\u{3}data_path\0\u{3}tunnel_key\0\u{1}versions\0\u{1}failure\0\u{1}isolated\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\u{2}address\0\u{1}serving\0\u{3}data_path\0\u{3}tunnel_key\0\u{1}versions\0\u{1}failure\0\u{1}isolated\0\u{1}node\0\u{3}gossip_milliseconds\0\u{c}\u{1}\u{1}")
+
+  fileprivate class _StorageClass {
+    var _node: WireNodeDescription? = nil
+    var _address: String = String()
+    var _serving: Bool = false
+    var _dataPath: String = String()
+    var _tunnelKey: Data = Data()
+    var _versions: WireVersions? = nil
+    var _failure: String = String()
+    var _isolated: Bool = false
+    var _gossipMilliseconds: UInt64 = 0
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _node = source._node
+      _address = source._address
+      _serving = source._serving
+      _dataPath = source._dataPath
+      _tunnelKey = source._tunnelKey
+      _versions = source._versions
+      _failure = source._failure
+      _isolated = source._isolated
+      _gossipMilliseconds = source._gossipMilliseconds
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularBytesField(value: &self.encodedDescription) }()
-      case 2: try { try decoder.decodeSingularStringField(value: &self.address) }()
-      case 3: try { try decoder.decodeSingularBoolField(value: &self.serving) }()
-      case 4: try { try decoder.decodeSingularStringField(value: &self.dataPath) }()
-      case 5: try { try decoder.decodeSingularBytesField(value: &self.tunnelKey) }()
-      case 6: try { try decoder.decodeSingularMessageField(value: &self._versions) }()
-      case 7: try { try decoder.decodeSingularStringField(value: &self.failure) }()
-      case 8: try { try decoder.decodeSingularBoolField(value: &self.isolated) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 2: try { try decoder.decodeSingularStringField(value: &_storage._address) }()
+        case 3: try { try decoder.decodeSingularBoolField(value: &_storage._serving) }()
+        case 4: try { try decoder.decodeSingularStringField(value: &_storage._dataPath) }()
+        case 5: try { try decoder.decodeSingularBytesField(value: &_storage._tunnelKey) }()
+        case 6: try { try decoder.decodeSingularMessageField(value: &_storage._versions) }()
+        case 7: try { try decoder.decodeSingularStringField(value: &_storage._failure) }()
+        case 8: try { try decoder.decodeSingularBoolField(value: &_storage._isolated) }()
+        case 9: try { try decoder.decodeSingularMessageField(value: &_storage._node) }()
+        case 10: try { try decoder.decodeSingularUInt64Field(value: &_storage._gossipMilliseconds) }()
+        default: break
+        }
       }
     }
   }
 
   public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if !self.encodedDescription.isEmpty {
-      try visitor.visitSingularBytesField(value: self.encodedDescription, fieldNumber: 1)
-    }
-    if !self.address.isEmpty {
-      try visitor.visitSingularStringField(value: self.address, fieldNumber: 2)
-    }
-    if self.serving != false {
-      try visitor.visitSingularBoolField(value: self.serving, fieldNumber: 3)
-    }
-    if !self.dataPath.isEmpty {
-      try visitor.visitSingularStringField(value: self.dataPath, fieldNumber: 4)
-    }
-    if !self.tunnelKey.isEmpty {
-      try visitor.visitSingularBytesField(value: self.tunnelKey, fieldNumber: 5)
-    }
-    try { if let v = self._versions {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
-    } }()
-    if !self.failure.isEmpty {
-      try visitor.visitSingularStringField(value: self.failure, fieldNumber: 7)
-    }
-    if self.isolated != false {
-      try visitor.visitSingularBoolField(value: self.isolated, fieldNumber: 8)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._address.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._address, fieldNumber: 2)
+      }
+      if _storage._serving != false {
+        try visitor.visitSingularBoolField(value: _storage._serving, fieldNumber: 3)
+      }
+      if !_storage._dataPath.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._dataPath, fieldNumber: 4)
+      }
+      if !_storage._tunnelKey.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._tunnelKey, fieldNumber: 5)
+      }
+      try { if let v = _storage._versions {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+      } }()
+      if !_storage._failure.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._failure, fieldNumber: 7)
+      }
+      if _storage._isolated != false {
+        try visitor.visitSingularBoolField(value: _storage._isolated, fieldNumber: 8)
+      }
+      try { if let v = _storage._node {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      } }()
+      if _storage._gossipMilliseconds != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._gossipMilliseconds, fieldNumber: 10)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   public static func ==(lhs: WireNodeReport, rhs: WireNodeReport) -> Bool {
-    if lhs.encodedDescription != rhs.encodedDescription {return false}
-    if lhs.address != rhs.address {return false}
-    if lhs.serving != rhs.serving {return false}
-    if lhs.dataPath != rhs.dataPath {return false}
-    if lhs.tunnelKey != rhs.tunnelKey {return false}
-    if lhs._versions != rhs._versions {return false}
-    if lhs.failure != rhs.failure {return false}
-    if lhs.isolated != rhs.isolated {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._node != rhs_storage._node {return false}
+        if _storage._address != rhs_storage._address {return false}
+        if _storage._serving != rhs_storage._serving {return false}
+        if _storage._dataPath != rhs_storage._dataPath {return false}
+        if _storage._tunnelKey != rhs_storage._tunnelKey {return false}
+        if _storage._versions != rhs_storage._versions {return false}
+        if _storage._failure != rhs_storage._failure {return false}
+        if _storage._isolated != rhs_storage._isolated {return false}
+        if _storage._gossipMilliseconds != rhs_storage._gossipMilliseconds {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2511,7 +2572,7 @@ nonisolated extension WireNodeDescription.TLSInfo: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".DesiredNodeState"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}role\0\u{1}renew\0\u{1}managers\0\u{3}root_certificate\0\u{1}faithful\0\u{3}election_seconds\0\u{1}unavailable\0\u{1}isolated\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}role\0\u{1}renew\0\u{1}managers\0\u{3}root_certificate\0\u{4}\u{2}election_seconds\0\u{1}unavailable\0\u{1}isolated\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2523,7 +2584,6 @@ nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf
       case 2: try { try decoder.decodeSingularBoolField(value: &self.renew) }()
       case 3: try { try decoder.decodeRepeatedMessageField(value: &self.managers) }()
       case 4: try { try decoder.decodeSingularBytesField(value: &self.rootCertificate) }()
-      case 5: try { try decoder.decodeSingularBoolField(value: &self.faithful) }()
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.electionSeconds) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.unavailable) }()
       case 8: try { try decoder.decodeRepeatedStringField(value: &self.isolated) }()
@@ -2545,9 +2605,6 @@ nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf
     if !self.rootCertificate.isEmpty {
       try visitor.visitSingularBytesField(value: self.rootCertificate, fieldNumber: 4)
     }
-    if self.faithful != false {
-      try visitor.visitSingularBoolField(value: self.faithful, fieldNumber: 5)
-    }
     if self.electionSeconds != 0 {
       try visitor.visitSingularUInt32Field(value: self.electionSeconds, fieldNumber: 6)
     }
@@ -2565,7 +2622,6 @@ nonisolated extension WireDesiredNodeState: SwiftProtobuf.Message, SwiftProtobuf
     if lhs.renew != rhs.renew {return false}
     if lhs.managers != rhs.managers {return false}
     if lhs.rootCertificate != rhs.rootCertificate {return false}
-    if lhs.faithful != rhs.faithful {return false}
     if lhs.electionSeconds != rhs.electionSeconds {return false}
     if lhs.unavailable != rhs.unavailable {return false}
     if lhs.isolated != rhs.isolated {return false}
@@ -2714,10 +2770,10 @@ nonisolated extension WireAssignments: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 6: try { try decoder.decodeRepeatedStringField(value: &self.removedTasks) }()
       case 7: try { try decoder.decodeRepeatedStringField(value: &self.removedSecrets) }()
       case 8: try { try decoder.decodeRepeatedStringField(value: &self.removedConfigs) }()
-      case 9: try { try decoder.decodeRepeatedBytesField(value: &self.networks) }()
-      case 10: try { try decoder.decodeRepeatedBytesField(value: &self.peers) }()
-      case 11: try { try decoder.decodeRepeatedBytesField(value: &self.endpoints) }()
-      case 12: try { try decoder.decodeRepeatedBytesField(value: &self.networkServices) }()
+      case 9: try { try decoder.decodeRepeatedMessageField(value: &self.networks) }()
+      case 10: try { try decoder.decodeRepeatedMessageField(value: &self.peers) }()
+      case 11: try { try decoder.decodeRepeatedMessageField(value: &self.endpoints) }()
+      case 12: try { try decoder.decodeRepeatedMessageField(value: &self.networkServices) }()
       case 13: try { try decoder.decodeRepeatedStringField(value: &self.removedNetworks) }()
       case 14: try { try decoder.decodeRepeatedMessageField(value: &self.removedPeers) }()
       case 15: try { try decoder.decodeRepeatedMessageField(value: &self.removedEndpoints) }()
@@ -2753,16 +2809,16 @@ nonisolated extension WireAssignments: SwiftProtobuf.Message, SwiftProtobuf._Mes
       try visitor.visitRepeatedStringField(value: self.removedConfigs, fieldNumber: 8)
     }
     if !self.networks.isEmpty {
-      try visitor.visitRepeatedBytesField(value: self.networks, fieldNumber: 9)
+      try visitor.visitRepeatedMessageField(value: self.networks, fieldNumber: 9)
     }
     if !self.peers.isEmpty {
-      try visitor.visitRepeatedBytesField(value: self.peers, fieldNumber: 10)
+      try visitor.visitRepeatedMessageField(value: self.peers, fieldNumber: 10)
     }
     if !self.endpoints.isEmpty {
-      try visitor.visitRepeatedBytesField(value: self.endpoints, fieldNumber: 11)
+      try visitor.visitRepeatedMessageField(value: self.endpoints, fieldNumber: 11)
     }
     if !self.networkServices.isEmpty {
-      try visitor.visitRepeatedBytesField(value: self.networkServices, fieldNumber: 12)
+      try visitor.visitRepeatedMessageField(value: self.networkServices, fieldNumber: 12)
     }
     if !self.removedNetworks.isEmpty {
       try visitor.visitRepeatedStringField(value: self.removedNetworks, fieldNumber: 13)
@@ -3400,41 +3456,6 @@ nonisolated extension WireTaskStatus.Container: SwiftProtobuf.Message, SwiftProt
     if lhs._id != rhs._id {return false}
     if lhs._pid != rhs._pid {return false}
     if lhs._exitCode != rhs._exitCode {return false}
-    if lhs.unknownFields != rhs.unknownFields {return false}
-    return true
-  }
-}
-
-nonisolated extension WireFirstTaskStatus: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
-  public static let protoMessageName: String = _protobuf_package + ".FirstTaskStatus"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}task_id\0\u{1}status\0")
-
-  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularStringField(value: &self.taskID) }()
-      case 2: try { try decoder.decodeSingularBytesField(value: &self.status) }()
-      default: break
-      }
-    }
-  }
-
-  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    if !self.taskID.isEmpty {
-      try visitor.visitSingularStringField(value: self.taskID, fieldNumber: 1)
-    }
-    if !self.status.isEmpty {
-      try visitor.visitSingularBytesField(value: self.status, fieldNumber: 2)
-    }
-    try unknownFields.traverse(visitor: &visitor)
-  }
-
-  public static func ==(lhs: WireFirstTaskStatus, rhs: WireFirstTaskStatus) -> Bool {
-    if lhs.taskID != rhs.taskID {return false}
-    if lhs.status != rhs.status {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -1,6 +1,7 @@
 import DockerAPI
 import FoundationEssentials
 import SwarmModel
+import SwiftProtobuf
 
 /// The tasks assigned to a node, with the secrets, configs and networks that they need. Contains either the complete state or the
 /// changes since the last message.
@@ -25,7 +26,7 @@ public struct Assignments: Sendable, Equatable {
     }
 
     /// Encodes the assignments as one or more messages.
-    public func wire(_ format: MessageFormat = .typed) throws -> [WireAssignments] {
+    public func wire() throws -> [WireAssignments] {
         var splitter = MessageSplitter(isComplete: isComplete)
         splitter.message.removedTasks = removedTasks
         splitter.message.removedSecrets = removedSecrets
@@ -36,14 +37,10 @@ public struct Assignments: Sendable, Equatable {
         splitter.message.removedNetworkServices = network.removedServices.map(WireNetworkMember.init)
         let encoder = JSONEncoder()
         for item in data { splitter.append(try encoder.encode(item), to: item.kind == .secret ? \.secrets : \.configs) }
-        for item in network.networks { splitter.append(try format.encode(item, as: WireNetworkAssignment(item)), to: \.networks) }
-        for item in network.peers { splitter.append(try format.encode(item, as: WirePeerAssignment(item)), to: \.peers) }
-        for item in network.services {
-            splitter.append(try format.encode(item, as: WireServiceAssignment(item)), to: \.networkServices)
-        }
-        for item in network.endpoints {
-            splitter.append(try format.encode(item, as: WireEndpointAssignment(item)), to: \.endpoints)
-        }
+        for item in network.networks { try splitter.append(WireNetworkAssignment(item), to: \.networks) }
+        for item in network.peers { try splitter.append(WirePeerAssignment(item), to: \.peers) }
+        for item in network.services { try splitter.append(WireServiceAssignment(item), to: \.networkServices) }
+        for item in network.endpoints { try splitter.append(WireEndpointAssignment(item), to: \.endpoints) }
         for task in tasks { splitter.append(try encoder.encode(task), to: \.tasks) }
         return splitter.messages
     }
@@ -59,16 +56,10 @@ public struct Assignments: Sendable, Equatable {
         removedTasks += wire.removedTasks
         removedSecrets += wire.removedSecrets
         removedConfigs += wire.removedConfigs
-        network.networks += try wire.networks.map {
-            try NetworkAssignment(MessageFormat.decode($0, WireNetworkAssignment.init(_:)))
-        }
-        network.peers += try wire.peers.map { PeerAssignment(try MessageFormat.decode($0, WirePeerAssignment.init(_:))) }
-        network.endpoints += try wire.endpoints.map {
-            EndpointAssignment(try MessageFormat.decode($0, WireEndpointAssignment.init(_:)))
-        }
-        network.services += try wire.networkServices.map {
-            try ServiceAssignment(MessageFormat.decode($0, WireServiceAssignment.init(_:)))
-        }
+        network.networks += try wire.networks.map(NetworkAssignment.init)
+        network.peers += wire.peers.map(PeerAssignment.init)
+        network.endpoints += wire.endpoints.map(EndpointAssignment.init)
+        network.services += try wire.networkServices.map(ServiceAssignment.init)
         network.removedNetworks += wire.removedNetworks
         network.removedPeers += wire.removedPeers.map(NodeNetworks.Key.init)
         network.removedEndpoints += wire.removedEndpoints.map(NodeNetworks.Key.init)
@@ -90,13 +81,23 @@ private struct MessageSplitter {
     var messages: [WireAssignments] { full + [message] }
 
     mutating func append(_ item: Data, to list: WritableKeyPath<WireAssignments, [Data]>) {
-        if size + item.count > Self.sizeLimit, size > 0 {
+        makeRoom(for: item.count)
+        message[keyPath: list].append(item)
+    }
+
+    mutating func append<Item: SwiftProtobuf.Message>(_ item: Item, to list: WritableKeyPath<WireAssignments, [Item]>) throws {
+        let bytes: Data = try item.serializedBytes()
+        makeRoom(for: bytes.count)
+        message[keyPath: list].append(item)
+    }
+
+    private mutating func makeRoom(for count: Int) {
+        if size + count > Self.sizeLimit, size > 0 {
             message.more = true
             full.append(message)
             message = .with { $0.complete = message.complete }
             size = 0
         }
-        message[keyPath: list].append(item)
-        size += item.count
+        size += count
     }
 }

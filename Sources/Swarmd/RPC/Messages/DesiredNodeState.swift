@@ -1,3 +1,4 @@
+import DockerAPI
 import FoundationEssentials
 import SwarmModel
 
@@ -10,12 +11,11 @@ public struct DesiredNodeState: Sendable, Equatable {
     public var managers: [String: String]
     /// The root certificates to trust, PEM.
     public var roots: String
-    public var isFaithful = false
-    /// The store's election timeout; nil for swarmd's own.
-    public var electionSeconds: UInt32?
+    /// The store's election timeout.
+    public var electionSeconds = SwarmSpec().electionSeconds
     /// True if the node is paused or drained.
     public var isUnavailable = false
-    /// The IDs of the nodes with `Node.isIsolated`.
+    /// The IDs of the nodes that would be missing from this node's gossip. The node's own ID stands for all others.
     public var isolatedNodes: Set<String> = []
 
     public init(role: NodeRole, renewsCertificate: Bool, managers: [String: String], roots: String) {
@@ -32,9 +32,9 @@ public struct DesiredNodeState: Sendable, Equatable {
         }
         self.role = role
         renewsCertificate = wire.renew
-        (isFaithful, isUnavailable) = (wire.faithful, wire.unavailable)
+        isUnavailable = wire.unavailable
         isolatedNodes = Set(wire.isolated)
-        electionSeconds = wire.electionSeconds == 0 ? nil : wire.electionSeconds
+        electionSeconds = wire.electionSeconds
         managers = Dictionary(wire.managers.map { ($0.nodeID, $0.address) }) { first, _ in first }
         self.roots = roots
     }
@@ -43,7 +43,8 @@ public struct DesiredNodeState: Sendable, Equatable {
         .with { wire in
             wire.role = role.rawValue
             wire.renew = renewsCertificate
-            (wire.faithful, wire.unavailable, wire.electionSeconds) = (isFaithful, isUnavailable, electionSeconds ?? 0)
+            wire.unavailable = isUnavailable
+            wire.electionSeconds = electionSeconds
             wire.managers = managers.sorted { $0.key < $1.key }.map { id, address in
                 .with {
                     $0.nodeID = id

@@ -14,22 +14,22 @@ public struct NodeReport: Sendable, Equatable {
     public var dataPath: IPAddress?
     /// The WireGuard public key, 32 bytes, or empty if the node has none.
     public var tunnelKey: [UInt8]
-    public var versions: SupportedVersions
     /// The reason why the node can run no tasks, or empty if it can.
     public var failure: String
     /// See `Node.isIsolated`.
     public var isIsolated = false
+    /// The time since the node would have joined Docker's gossip: a manager with its engine, a worker with its first session.
+    public var gossipAge = Duration.zero
 
     public init(
         description: SwarmNode.Description, address: HostPort? = nil, isServing: Bool, dataPath: IPAddress? = nil,
-        tunnelKey: [UInt8] = [], versions: SupportedVersions = .ofThisRelease, failure: String = ""
+        tunnelKey: [UInt8] = [], failure: String = ""
     ) {
         self.description = description
         self.address = address
         self.isServing = isServing
         self.dataPath = dataPath
         self.tunnelKey = tunnelKey
-        self.versions = versions
         self.failure = failure
     }
 
@@ -39,38 +39,31 @@ public struct NodeReport: Sendable, Equatable {
         }
         address = HostPort(wire.address)
         dataPath = IPAddress(wire.dataPath)
-        // Workers of the first release report their address without a port.
-        let hostOnly = wire.format == .json ? wire.address : ""
-        guard wire.address.isEmpty || IPAddress(address?.host ?? hostOnly) != nil, wire.dataPath.isEmpty || dataPath != nil
-        else {
+        guard wire.address.isEmpty || IPAddress(address?.host ?? "") != nil, wire.dataPath.isEmpty || dataPath != nil else {
             throw MalformedMessage("an address of a node", "no IP address")
         }
-        do {
-            description = SwarmNode.Description(try MessageFormat.decode(wire.encodedDescription, WireNodeDescription.init(_:)))
-        } catch {
-            throw MalformedMessage("the description of a node", "unreadable")
-        }
+        description = SwarmNode.Description(wire.node)
         isServing = wire.serving
         tunnelKey = Array(wire.tunnelKey)
-        versions = SupportedVersions(wire.versions)
         failure = wire.failure.bounded(to: 1024)
         isIsolated = wire.isolated
+        gossipAge = .milliseconds(min(wire.gossipMilliseconds, UInt64(UInt32.max)))
     }
 
     /// The WireGuard public key in base64, or nil if the node has none.
     public var tunnelKeyText: String? { tunnelKey.isEmpty ? nil : Data(tunnelKey).base64EncodedString() }
 
-    public func wire(_ format: MessageFormat = .typed) throws -> WireNodeReport {
-        let encodedDescription = try format.encode(description, as: WireNodeDescription(description))
-        return .with {
-            $0.encodedDescription = encodedDescription
+    public var wire: WireNodeReport {
+        .with {
+            $0.node = WireNodeDescription(description)
             $0.address = address?.description ?? ""
             $0.serving = isServing
             $0.dataPath = dataPath?.description ?? ""
             $0.tunnelKey = Data(tunnelKey)
-            $0.versions = versions.wire
+            $0.versions = .current
             $0.failure = failure
             $0.isolated = isIsolated
+            $0.gossipMilliseconds = UInt64(max(0, gossipAge / .milliseconds(1)))
         }
     }
 }

@@ -1,5 +1,4 @@
 import DockerAPI
-import FoundationEssentials
 import SwarmModel
 import SwiftProtobuf
 
@@ -17,17 +16,6 @@ public struct TaskReport: Sendable, Equatable {
     }
 
     public init(_ wire: WireTaskStatus) throws(MalformedMessage) {
-        // The first release uses a field's number for another type, so the typed message does not know its field.
-        if !wire.unknownFields.data.isEmpty, let first = try? WireFirstTaskStatus(serializedBytes: wire.unknownFields.data),
-            !first.status.isEmpty
-        {
-            guard let status = try? JSONDecoder().decode(TaskRecord.Status.self, from: first.status) else {
-                throw MalformedMessage("the status of a task", "unreadable")
-            }
-            // With the checks of a typed message.
-            self = try TaskReport(TaskReport(taskID: wire.taskID, status: status).typed)
-            return
-        }
         guard let state = TaskState.allCases.first(where: { $0.number == wire.state.rawValue }) else {
             throw MalformedMessage("the state of a task", wire.state.rawValue)
         }
@@ -44,17 +32,7 @@ public struct TaskReport: Sendable, Equatable {
     private static let textLimit = 4096
     private static let portLimit = 1024
 
-    public func wire(_ format: MessageFormat = .typed) throws -> WireTaskStatus {
-        guard format == .json else { return typed }
-        let bytes = try JSONEncoder().encode(status)
-        let first = WireFirstTaskStatus.with {
-            $0.taskID = taskID
-            $0.status = bytes
-        }
-        return try WireTaskStatus(serializedBytes: first.serializedBytes() as Data)
-    }
-
-    private var typed: WireTaskStatus {
+    public var wire: WireTaskStatus {
         .with {
             $0.taskID = taskID
             $0.state = WireTaskStatus.State(rawValue: status.state.number) ?? .new

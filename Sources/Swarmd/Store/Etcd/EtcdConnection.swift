@@ -113,6 +113,7 @@ public final class EtcdConnection: Sendable {
         let end = start + limit
         var unavailableSince: ContinuousClock.Instant?
         while true {
+            try await StoreGate.current?()
             do {
                 let response = try await body(end - .now)
                 leaderOutage.withLock { $0.end() }

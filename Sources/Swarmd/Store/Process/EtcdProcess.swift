@@ -65,6 +65,13 @@ public actor EtcdProcess {
         connection = try EtcdConnection(socket: configuration.socket, group: group)
     }
 
+    /// True from a crash for lack of space until etcd is ready again.
+    public var isDiskFull: Bool { crash?.contains(Self.noSpace) == true }
+
+    private static let noSpace = "no space left on device"
+
+    private var reserve: DiskReserve { DiskReserve(dataDirectory: configuration.dataDirectory) }
+
     /// The process ID, or nil if etcd is not running.
     public var processID: Int32? {
         if case .running(let child?, _) = state { child.id } else { nil }
@@ -99,7 +106,7 @@ public actor EtcdProcess {
             Task(executorPreference: Task.executor) { try await self.repeatLostRegistration() }
         }
         if isFirst || configuration.isAlone { startElection() }
-        let upkeep = StoreUpkeep(members: EtcdMembers(connection), quota: configuration.quota, logger: logger)
+        let upkeep = StoreUpkeep(members: EtcdMembers(connection), quota: configuration.quota, reserve: reserve, logger: logger)
         self.upkeep = Task(executorPreference: Task.executor) { await upkeep.run() }
     }
 
@@ -113,6 +120,7 @@ public actor EtcdProcess {
             do {
                 let status = try await EtcdMembers(connection).status(within: min(configuration.timeouts.connection, end - .now))
                 (wasReady, awaitsElection) = (true, false)
+                reserve.renew()
                 crash = nil
                 return status
             } catch is CancellationError {
@@ -267,6 +275,9 @@ public actor EtcdProcess {
             }
             if child.id == replaced {
                 delay = .milliseconds(1)
+            } else if log.lastError?.contains(Self.noSpace) == true, reserve.release() {
+                logger.warning("the disk of the swarm's store is full, using its reserve: free some space")
+                delay = .milliseconds(1)
             } else if log.reportsUnknownFlag, let next = flags.next {
                 flags = next
                 delay = .milliseconds(1)
@@ -295,6 +306,8 @@ public actor EtcdProcess {
                 return
             }
             state = .running(child, supervisor: supervisor)
+            // It has no effect unless this is the only member.
+            if wasReady, !awaitsElection { startElection() }
         }
     }
 

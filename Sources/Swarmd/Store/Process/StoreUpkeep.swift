@@ -7,6 +7,7 @@ import SwarmSupport
 struct StoreUpkeep: Sendable {
     let members: EtcdMembers
     let quota: Int
+    let reserve: DiskReserve
     let logger: Logger
 
     /// Runs until cancelled.
@@ -20,6 +21,7 @@ struct StoreUpkeep: Sendable {
         while !Task.isCancelled {
             do {
                 let status = try await members.status()
+                reserve.renew()
                 if status.isFull != wasFull {
                     wasFull = status.isFull
                     logger.notice(wasFull ? "the swarm's store is full, freeing space" : "the swarm's store has space again")

@@ -20,11 +20,11 @@ import Testing
         defer { fixture.end() }
         _ = try await fixture.up(Self.lab)
         let (a, b) = (try await fixture.fleet.swarm(of: "a"), try await fixture.fleet.swarm(of: "b"))
-        try await a.initialize(advertise: "192.168.99.101", listen: "")
+        try await a.initialize(advertise: "192.168.99.101", listen: "", spec: nil)
         #expect(try await message("{node: a, role: manager}", fixture) == nil)
         #expect(try await message("{node: a, role: worker}", fixture) == "`a` is a manager, not a worker.")
         #expect(try await message("{node: b}", fixture) == "`b` is not part of the swarm yet.")
-        try await b.initialize(advertise: "192.168.99.102", listen: "")
+        try await b.initialize(advertise: "192.168.99.102", listen: "", spec: nil)
         #expect(try await message("{node: b}", fixture)?.hasPrefix("`b` has a swarm of its own") == true)
         try await fixture.fleet.kill("a")
         #expect(try await message("{node: b}", fixture) == "`a` is off: start it.")

@@ -74,14 +74,14 @@ import Testing
         #expect(fixture.fleet.state.withLock { $0.requests.last?.network } == "swarmlab")
     }
 
-    @Test func `up updates swarmd on one machine after the other`() async throws {
+    @Test func `up updates swarmd on all machines together`() async throws {
         let fixture = LabFixture()
         defer { fixture.end() }
         _ = try await fixture.up(three)
         fixture.fleet.state.withLock { $0.outdated = ["m1", "w1"] }
         let summary = try await fixture.up(three)
         #expect(summary.updated == ["m1", "w1"] && !summary.isNothing)
-        #expect(fixture.fleet.calls.suffix(2) == ["updateSwarmd m1", "updateSwarmd w1"])
+        #expect(fixture.fleet.calls.last == "updateSwarmd m1 w1")
         #expect(try await fixture.up(three).isNothing)
     }
 
@@ -90,7 +90,8 @@ import Testing
         defer { fixture.end() }
         _ = try await fixture.up(three)
         fixture.fleet.state.withLock { ($0.outdated, $0.failing) = (["w1"], ["updateSwarmd"]) }
-        #expect(try await fixture.up(three).isNothing)
+        let error = await #expect(throws: LabError.self) { try await fixture.up(three) }
+        #expect(error?.description.contains("The containers keep running") == true)
         #expect(fixture.fleet.names == ["m1", "w1", "w2"])
     }
 
@@ -146,7 +147,7 @@ import Testing
         _ = try await fixture.up(three)
         let w2 = try await fixture.fleet.swarm(of: "w2")
         try await w2.leave(force: true)
-        try await w2.initialize(advertise: "x", listen: "y")
+        try await w2.initialize(advertise: "x", listen: "y", spec: nil)
         let summary = try await fixture.up(three)
         #expect(summary.swarm.contains("w2 left another swarm"))
         #expect(try await fixture.nodes(from: "m1").map(\.hostname) == ["m1", "w1", "w2"])
@@ -169,7 +170,7 @@ import Testing
         #expect(fixture.fleet.swarms.calls.filter { $0 == "leave w1" }.count == 2)
     }
 
-    @Test func `up waits for the election in a faithful swarm, and keeps the swarm`() async throws {
+    @Test func `up waits for an election, and keeps the swarm`() async throws {
         let fixture = LabFixture()
         defer { fixture.end() }
         _ = try await fixture.up(three)

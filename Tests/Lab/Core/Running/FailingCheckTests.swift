@@ -64,9 +64,9 @@ struct FailingCheckTests {
         #expect(results.map(\.verdict.name) == ["passed"] + row.broken.map { _ in "failed" }, "\(results.map(\.reasons))")
     }
 
-    @Test func `without strict, only the last command counts`() async throws {
+    @Test func `without strict, only the last command counts, and a missing program still fails`() async throws {
         let steps = ["{on: host, run: 'false; false | true'}", "{on: host, run: crul, expect: {exit: nonzero}}"]
-        #expect(try await run(steps, isStrict: false).map(\.verdict) == [.passed, .passed])
+        #expect(try await run(steps, isStrict: false).map(\.hasFailed) == [false, true])
     }
 
     @Test func `a step that fails strictly keeps the session, and a missing program can be asked for`() async throws {

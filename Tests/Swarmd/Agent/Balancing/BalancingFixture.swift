@@ -45,8 +45,7 @@ final class BalancingFixture {
             """)
         balancing = BalancingLayer(
             nodeID: NodeNetworks.here, nft: NFTCommand(node.program("nft")), iptables: IPTablesCommand(node.program("iptables")),
-            // The sysfs settings belong to the namespace of the writing process, which is not the node's.
-            interfaces: "/nowhere", address: Self.loopbackAddress(),
+            address: Self.loopbackAddress(),
             removeFlows: removeFlows, logger: Logger(label: "fixture") { _ in SwiftLogNoOpLogHandler() })
     }
 
@@ -94,7 +93,6 @@ final class BalancingFixture {
                 """
                 ip link add veth\(count) type veth peer name eth\(index) netns \(container.path)
                 ip link set veth\(count) master swb-\(place.network) up
-                ip link set veth\(count) type bridge_slave hairpin on
                 """)
             lines += ["ip address add \(place.address)/24 dev eth\(index)", "ip link set eth\(index) up"]
             if index == 0, let own = networks.networks[place.network]?.address.split(separator: "/").first {

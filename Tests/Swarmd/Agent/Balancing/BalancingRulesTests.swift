@@ -90,8 +90,6 @@ struct BalancingRulesTests {
         let table = try await table(networks)
         #expect(table["vip-10.0.1.5"] == ["meta l4proto { tcp, udp, sctp } dnat ip to 10.0.1.12"])
         #expect(table["port-tcp-8080"] == ["meta l4proto tcp dnat ip to 10.0.0.12:80"])
-        // Its container still exists, and may have connections.
-        #expect(table.elements("reachable") == ["10.0.0.11"])
     }
 
     @Test func `a service without ready tasks refuses connections`() async throws {

@@ -12,9 +12,8 @@ import Testing
 @Suite(.needsRoot)
 struct IdleConnectionKernelTests {
     /// Returns two nodes, and a service whose only task is on the second.
-    private func fixture(isFaithful: Bool) async throws -> MeshFixture {
+    private func fixture() async throws -> MeshFixture {
         let fixture = try await MeshFixture(hosts: 2)
-        fixture.networks.isFaithful = isFaithful
         try fixture.publish("web", keepsClientAddress: false)
         fixture.networks.services[.init("mesh", "web")]?.ports.append(
             .init(transport: "tcp", target: 9, published: 9000, publishMode: "ingress"))
@@ -24,10 +23,9 @@ struct IdleConnectionKernelTests {
         return fixture
     }
 
-    @Test(arguments: [(true, 900, true), (true, 600, false), (false, 900, false)])
-    func `only a faithful swarm resets a connection after 15 idle minutes`(isFaithful: Bool, idle: Int, resets: Bool) async throws
-    {
-        let fixture = try await fixture(isFaithful: isFaithful)
+    @Test(arguments: [(900, true), (600, false)])
+    func `a connection is reset after 15 idle minutes`(idle: Int, resets: Bool) async throws {
+        let fixture = try await fixture()
         let (client, server) = try Connection.established(in: fixture)
         let (flows, timeout) = try fixture[1].namespace.run {
             (try ConntrackConnection(), try IdleConnectionLayer.kernelTimeout())

@@ -71,7 +71,7 @@ final class MeshFixture {
         let flows = try namespace.run { try ConntrackConnection() }
         return BalancingLayer(
             nodeID: nodeID, nft: NFTCommand(namespace.program("nft")), iptables: IPTablesCommand(namespace.program("iptables")),
-            interfaces: "/nowhere", address: BalancingFixture.loopbackAddress(), removeFlows: { try? $0.remove(from: flows) },
+            address: BalancingFixture.loopbackAddress(), removeFlows: { try? $0.remove(from: flows) },
             logger: logger)
     }
 
@@ -96,13 +96,13 @@ final class MeshFixture {
     }
 
     /// Returns the networks as a node receives them.
-    private func view(of number: Int) -> NodeNetworks {
+    func view(of number: Int) -> NodeNetworks {
         var view = networks
         for id in view.networks.keys { view.networks[id]?.address = networks.peers[.init(id, "n\(number)")]?.address ?? "" }
         return view
     }
 
-    func plan(for number: Int) -> LinkPlan { LinkPlan(view(of: number), node: "n\(number)", underlayMTU: 1500) }
+    func plan(for number: Int) -> LinkPlan { LinkPlan(view(of: number), node: "n\(number)") }
 
     /// Applies the networks on all nodes.
     func apply() async throws {
@@ -130,7 +130,6 @@ final class MeshFixture {
                 """
                 ip link add veth\(count) mtu 1450 type veth peer name eth\(index) mtu 1450 netns \(container.path)
                 ip link set veth\(count) master swb-\(place.network) up
-                ip link set veth\(count) type bridge_slave hairpin on
                 """)
             let mac = IPv4Address(place.address).map { MACAddress(overlay: $0) }
             lines += [

@@ -47,8 +47,8 @@ struct ReturnRulesTests {
         func reachable(_ networks: NodeNetworks) -> [String]? {
             BalancingRules(RuleInput(networks, nodeID: "here")).table.elements("reachable")
         }
-        #expect(try reachable(networks(keeps: nil)) == ["10.0.0.11", "10.0.0.21"])
-        #expect(try reachable(networks(keeps: true)) == ["10.0.0.11", "10.0.0.12", "10.0.0.21"])
+        #expect(try reachable(networks(keeps: nil)) == [])
+        #expect(try reachable(networks(keeps: true)) == ["10.0.0.11", "10.0.0.12"])
     }
 
     @Test func `without the label there are no return rules`() throws {
@@ -65,7 +65,7 @@ struct ReturnRulesTests {
             let places = RuleInput(networks, nodeID: "here")
             #expect(ReturnRules(places).table.isEmpty != isKept)
             #expect(BalancingRules(places).table.elements("reachable")?.contains("10.0.0.12") == isKept)
-            #expect(LinkPlan(networks, node: "here", underlayMTU: 1500).overlays[0].acceptsOwnAddresses == isKept)
+            #expect(LinkPlan(networks, node: "here").overlays[0].acceptsOwnAddresses == isKept)
         }
     }
 }

@@ -28,15 +28,19 @@ struct VirtualAddressKernelTests {
         #expect(counts == ["w1": 5, "w2": 5])
         #expect(try fixture.container("a1").ask("10.0.1.5", 53, SOCK_DGRAM).name != nil)
         #expect(try fixture.container("a1").ask("10.0.1.5", 81) == .refused)
-        #expect(try fixture.node.ask("10.0.1.5", 80).name != nil, "from the node itself")
+        #expect(try fixture.node.ask("10.0.1.5", 80) == .refused, "from the node itself")
     }
 
     /// With filtered bridges, as beside an engine, frames are forwarded within the bridge.
     @Test(arguments: [true, false]) func `a task reaches itself through its service`(bridgeIsFiltered: Bool) async throws {
-        let fixture = try await fixture()
+        let fixture = try await MeshFixture(hosts: 1)
+        try fixture.add(network: "front", third: 1)
+        try fixture.networks.add(service: "app", in: "front", virtualIP: "10.0.1.6")
         try await fixture.filterBridges(bridgeIsFiltered)
         try await fixture.apply()
-        #expect(try fixture.container("a1").ask("10.0.1.6", 7000) == .from("a1", client: "10.0.1.2"))
+        try await fixture.task("a1", of: "app", on: 1, in: [("front", "10.0.1.21")])
+        try await fixture.apply()
+        #expect(try fixture.container("a1").ask("10.0.1.6", 80) == .from("a1", client: "10.0.1.2"))
     }
 
     @Test func `a service without ready tasks refuses, but answers pings`() async throws {

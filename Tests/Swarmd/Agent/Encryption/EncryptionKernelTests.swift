@@ -38,7 +38,7 @@ struct EncryptionKernelTests {
         try sample.add(task: "b", network: 1, host: 6, on: 2)
         for number in 1...2 {
             #expect(
-                await tables[number - 1].apply(LinkPlan(networks(number), node: "node-\(number)", underlayMTU: 1500)).problems
+                await tables[number - 1].apply(LinkPlan(networks(number), node: "node-\(number)")).problems
                     == [])
             try await seal(number)
         }

@@ -23,9 +23,9 @@ struct EncryptionPlanTests {
         return sample
     }
 
-    private func plan(_ sample: NetworksSample, node: Int = 1, underlayMTU: Int = 1500) throws -> EncryptionPlan? {
+    private func plan(_ sample: NetworksSample, node: Int = 1) throws -> EncryptionPlan? {
         EncryptionPlan(
-            sample.all, node: "node-\(node)", key: try #require(Self.key(UInt8(node))), underlayMTU: underlayMTU)
+            sample.all, node: "node-\(node)", key: try #require(Self.key(UInt8(node))))
     }
 
     /// Returns the device as it is after a plan was applied.
@@ -115,7 +115,7 @@ struct EncryptionPlanTests {
     @Test func `tunnels of encrypted networks use WireGuard addresses`() throws {
         var sample = try sample()
         try sample.add(task: "there", network: 2, host: 6, on: 2)
-        let overlays = LinkPlan(sample.all, node: "node-1", underlayMTU: 1500).overlays
+        let overlays = LinkPlan(sample.all, node: "node-1").overlays
         let (clear, encrypted) = (overlays[0], overlays[1])
         let (one, two) = (try #require(try plan(sample)), try #require(try plan(sample, node: 2)))
         #expect(clear.tunnel?.vxlan.local == IPAddress("10.77.0.1"))
@@ -128,18 +128,22 @@ struct EncryptionPlanTests {
     /// IPv4, UDP and WireGuard take 60 of 1500 bytes, then IPv6, UDP, VXLAN and Ethernet 70.
     @Test func `the MTU leaves room for all headers`() throws {
         var sample = try sample()
-        func mtu(_ underlay: Int) throws -> [Int?] {
-            let plan = try plan(sample, underlayMTU: underlay)
-            return [plan?.mtu] + LinkPlan(sample.all, node: "node-1", underlayMTU: underlay).overlays.map(\.mtu)
-        }
-        #expect(try mtu(1500) == [1440, 1450, 1370])
-        #expect(try mtu(9000) == [8940, 8950, 8870])
-        // IPv6 needs at least 1280.
-        #expect(try mtu(1320) == [1280, 1270, 1190])
+        func mtu() throws -> [Int?] { [try plan(sample)?.mtu] + LinkPlan(sample.all, node: "node-1").overlays.map(\.mtu) }
+        #expect(try mtu() == [1440, 1450, 1370])
         for network in 1...2 { sample.all.peers[NodeNetworks.Key(NetworksSample.id(network), "node-1")]?.underlay = "fd00::1" }
-        #expect(try mtu(1500) == [1420, 1430, 1350])
+        #expect(try mtu() == [1420, 1430, 1350])
         sample.all.networks[NetworksSample.id(2)]?.mtu = 1300
-        #expect(try mtu(1500) == [1420, 1430, 1300])
+        #expect(try mtu() == [1420, 1430, 1300])
+    }
+
+    @Test func `a node that fails three probes in a row is left out until it answers`() throws {
+        var probe = ESPProbe()
+        let key = try #require(Self.key(1))
+        let peers = try [["node-2"], ["node-2"], ["node-2"], []].map { (unanswered: Set<String>) in
+            probe.record(unanswered)
+            return EncryptionPlan(try sample().all, node: "node-1", key: key, without: probe.blocked)?.peers.count ?? 0
+        }
+        #expect(peers.map { peers[0] - $0 } == [0, 0, 1, 0])
     }
 }
 

@@ -15,7 +15,7 @@ struct FastPathRulesTests {
         for number in 1...2 { try sample.add(network: number, nodes: 2) }
         for host in [5, 6] { try sample.add(task: "here\(host)", network: 1, host: host, on: 1) }
         for number in 1...2 { try sample.add(task: "there\(number)", network: number, host: 7, on: 2) }
-        plan = LinkPlan(sample.all, node: "node-1", underlayMTU: 1500)
+        plan = LinkPlan(sample.all, node: "node-1")
     }
 
     /// Returns the containers 10.0.1.<host> at the given bridge ports.

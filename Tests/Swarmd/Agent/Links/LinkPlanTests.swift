@@ -6,8 +6,8 @@ import Testing
 @testable import SwarmAgent
 
 struct LinkPlanTests {
-    private func plan(_ sample: NetworksSample, node: Int = 1, underlayMTU: Int = 1500) -> LinkPlan {
-        LinkPlan(sample.all, node: "node-\(node)", underlayMTU: underlayMTU)
+    private func plan(_ sample: NetworksSample, node: Int = 1) -> LinkPlan {
+        LinkPlan(sample.all, node: "node-\(node)")
     }
 
     @Test func `a network is a bridge and a tunnel`() throws {
@@ -102,7 +102,7 @@ struct LinkPlanTests {
         var sample = NetworksSample()
         try sample.add(network: 1)
         try sample.add(network: 2, mtu: 1300)
-        #expect(plan(sample, underlayMTU: 9000).overlays.map(\.mtu) == [8950, 1300])
+        #expect(plan(sample).overlays.map(\.mtu) == [1450, 1300])
         let key = NodeNetworks.Key(NetworksSample.id(1), "node-1")
         sample.all.peers[key]?.underlay = "fd00::1"
         #expect(plan(sample).overlays[0].mtu == 1430)

@@ -28,7 +28,7 @@ struct LinkTableKernelTests {
         for (id, network) in all.networks {
             all.networks[id]?.address = network.address.replacing("251", with: "\(250 + number)")
         }
-        return LinkPlan(all, node: "node-\(number)", underlayMTU: 1500)
+        return LinkPlan(all, node: "node-\(number)")
     }
 
     /// Applies the plans of both nodes, and returns the number of changes for each.
@@ -179,10 +179,9 @@ struct LinkTableKernelTests {
         #expect(await tables[0].apply(plan(1)).problems.isEmpty)
     }
 
-    @Test func `the underlay's MTU is that of its link`() async throws {
-        try hosts[0].sh("ip link set eth0 mtu 1404")
-        #expect(try await tables[0].underlayMTU(of: #require(IPAddress("10.77.0.1"))) == 1404)
-        #expect(try await tables[0].underlayMTU(of: #require(IPAddress("10.77.0.99"))) == nil)
+    @Test func `a host knows its own addresses`() async throws {
+        #expect(try await tables[0].hasAddress(#require(IPAddress("10.77.0.1"))))
+        #expect(try await !tables[0].hasAddress(#require(IPAddress("10.77.0.99"))))
     }
 
     /// Prints the duration; there is no limit.

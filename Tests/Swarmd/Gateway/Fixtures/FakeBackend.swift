@@ -182,7 +182,7 @@ actor FakeBackend: SwarmBackend, SwarmControl {
 
     func taskContainers() -> Set<String> { [] }
     func attachedNetworks(of container: String) -> Set<String> { [] }
-    func isFaithful() -> Bool { false }
+    nonisolated func serving<Value: Sendable>(_ request: () async throws -> Value) async throws -> Value { try await request() }
     func hasLeader() -> Bool { true }
     func requireLeader(toJoin network: String) {}
     func checkStart(of container: String, restarts: Bool) throws -> String? {

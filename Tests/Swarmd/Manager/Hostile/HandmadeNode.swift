@@ -44,10 +44,11 @@ struct HandmadeNode: Sendable {
     /// Returns a valid report with some changes.
     func report(_ change: (inout WireNodeReport) -> Void = { _ in }) -> WireAgentMessage {
         .with {
-            $0.report.description_p.hostname = "host-of-\(id)"
-            $0.report.description_p.platform.os = "linux"
-            $0.report.description_p.resources.nanoCpus = 4_000_000_000
-            $0.report.description_p.resources.memoryBytes = 8 << 30
+            $0.report.versions = .current
+            $0.report.node.hostname = "host-of-\(id)"
+            $0.report.node.platform.os = "linux"
+            $0.report.node.resources.nanoCpus = 4_000_000_000
+            $0.report.node.resources.memoryBytes = 8 << 30
             change(&$0.report)
         }
     }
@@ -152,13 +153,5 @@ final class HandmadeSession: Sendable {
             if let failure { throw failure }
             return false
         }
-    }
-}
-
-extension WireNodeReport {
-    /// The node's description, of which tests change parts.
-    var description_p: WireNodeDescription {
-        get { (try? WireNodeDescription(serializedBytes: encodedDescription)) ?? WireNodeDescription() }
-        set { encodedDescription = (try? newValue.serializedBytes()) ?? Data() }
     }
 }

@@ -110,8 +110,8 @@ struct HostileNodeTests {
         .report("an address with a scope", isRefused: true) { $0.dataPath = "fe80::1%eth0" },
         .report("a name instead of an address", isRefused: true) { $0.address = "localhost:2377" },
         .report("a huge description") { report in
-            report.description_p.hostname = String(repeating: "/", count: 1 << 19)
-            report.description_p.engine.labels = Dictionary(
+            report.node.hostname = String(repeating: "/", count: 1 << 19)
+            report.node.engine.labels = Dictionary(
                 uniqueKeysWithValues: (0..<4000).map { ("label \($0)", String(repeating: "x", count: 100)) })
         },
         .report("another node's WireGuard key") { $0.tunnelKey = Data(repeating: 7, count: 32) },
@@ -130,8 +130,8 @@ struct HostileNodeTests {
             try await eventually("the task's state") { try await scene.state(of: task) == .running }
         },
         .report("absurd resources") { report in
-            report.description_p.resources.nanoCpus = .min
-            report.description_p.resources.generic = .init(repeating: .with { $0.discrete = .max }, count: 2)
+            report.node.resources.nanoCpus = .min
+            report.node.resources.generic = .init(repeating: .with { $0.discrete = .max }, count: 2)
         },
         Attack("a time long ago") { scene in
             let task = scene.attackerTask
@@ -153,7 +153,7 @@ struct HostileNodeTests {
             #expect(await scene.attacker.end() != nil)
         },
         Attack("thousands of reports") { scene in
-            for number in 0..<3000 { scene.attacker.send(scene.hostile.report { $0.description_p.hostname = "\(number)" }) }
+            for number in 0..<3000 { scene.attacker.send(scene.hostile.report { $0.node.hostname = "\(number)" }) }
         },
         Attack("calls for managers") { scene in
             let codes = [
@@ -226,7 +226,7 @@ struct HostileNodeTests {
         let session = HandmadeSession(node)
         func report(_ name: String, dataPath: String) async throws -> Node {
             session.send(
-                node.report { ($0.description_p.hostname, $0.address, $0.dataPath) = (name, "10.77.0.13:2377", dataPath) })
+                node.report { ($0.node.hostname, $0.address, $0.dataPath) = (name, "10.77.0.13:2377", dataPath) })
             try await swarm.node(node.id) { $0.description.hostname == name }
             return try await swarm.node(node.id)
         }

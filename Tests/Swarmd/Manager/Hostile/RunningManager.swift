@@ -76,7 +76,7 @@ final class RunningManager: Sendable {
     ///
     /// - Parameter former: a request to repeat.
     func join(
-        _ role: NodeRole = .worker, dataPath: String = "", versions: SupportedVersions = .ofThisRelease,
+        _ role: NodeRole = .worker, dataPath: String = "", versions: WireVersions = .current,
         request former: (key: NodeKey, text: Data)? = nil
     ) async throws -> HandmadeNode {
         let key = former?.key ?? NodeKey()
@@ -85,7 +85,7 @@ final class RunningManager: Sendable {
             $0.signingRequest = try former?.text ?? key.signingRequest()
             $0.token = role == .manager ? tokens.manager : tokens.worker
             $0.dataPath = dataPath
-            $0.versions = versions.wire
+            $0.versions = versions
         }
         let response = try await ManagerConnection.with(
             address, tls: try ClientTLS.joining(key, roots: TrustRoots(plan.root)), timeout: HandmadeNode.timeout,

@@ -1,25 +1,23 @@
 import Checkout
 import Foundation
+import Orchestration
 import SwarmModel
-import SwarmRPC
-import SwarmStore
-import SwiftProtobuf
 import Testing
 
 @testable import MemoryStore
 @testable import SwarmManager
 @testable import SwarmNodeRuntime
+@testable import SwarmStore
 
-/// Recorded output of former releases, which this one must understand: a backup of a swarm, the record of a node's membership, and the
-/// messages between nodes.
+/// Recorded files of former releases, which this one must open: a backup of a swarm, and the record of a node's membership.
 @Suite struct FormerReleaseTests {
-    private static let releases = ["d5fae4e", "0.1.0", "03b500b", "483fc378", "19af1a04"]
+    private static let releases = ["d5fae4e", "0.1.0", "03b500b", "483fc378", "19af1a04", "06bdfc3c"]
+    /// The fields that only served mixed releases or a second behaviour.
+    private static let retiredFields = ["newestVersion", "isFaithful", "hasHeartbeatPeriod"]
 
     private func file(_ name: String) -> URL {
         Checkout.file("Tests/Swarmd/Manager/Upgrades/Recorded/\(name)")
     }
-
-    // MARK: The store
 
     @Test(arguments: releases) func `no object and no field of a former release is lost`(_ release: String) async throws {
         let store = InMemoryStore()
@@ -33,13 +31,36 @@ import Testing
         #expect(state.cluster != nil && !state.nodes.isEmpty && !state.services.isEmpty && !state.networks.isEmpty)
     }
 
-    @Test(arguments: ["d5fae4e", "03b500b", "483fc378", "19af1a04"]) func `a node remembers its membership`(_ release: String)
+    @Test(arguments: releases.filter { $0 != "0.1.0" })
+    func `a node remembers its membership`(_ release: String)
         throws
     {
         let data = try Data(contentsOf: file("\(release).membership.json"))
         let membership = try JSONDecoder().decode(Membership.self, from: data)
         #expect(membership.hasStore && membership.managers.count == 1)
         #expect(try text(JSONEncoder().encode(membership)) == text(data))
+    }
+
+    /// Its service was updated without a change, which only sorted the mounts.
+    @Test func `a swarm of version 5 keeps a task that Docker would have replaced`() async throws {
+        let store = InMemoryStore()
+        try await RestoredSwarm(path: file("06bdfc3c.backup").path, unlockKey: nil).fill(store)
+        let (objects, view) = (ClusterStore(store), ControlFixture.view(of: store))
+        func isCurrent() async throws -> [Bool] {
+            let (state, tasks) = try await view.latest()
+            let service = try #require(state.services.values.first).value
+            return tasks.values.map { $0.value.isCurrent(of: service, on: nil) }
+        }
+        #expect(try await isCurrent() == [false])
+        #expect(try await objects.cluster().value.spec.taskDefaults?.logDriver != nil)
+
+        var election = Transaction()
+        election.put(Leader.key, Data(#"{"nodeID":"a","address":"","memberID":1,"clusterID":1,"term":1}"#.utf8))
+        let fence = Fence(modRevision: try await objects.commit(election))
+        try await StoredSwarmMigration(objects: objects, view: view, fence: fence).run()
+        #expect(try await isCurrent() == [true])
+        #expect(try await objects.cluster().value.spec.taskDefaults?.logDriver == nil)
+        #expect(try await objects.version() == .current)
     }
 
     /// Returns an object as this release writes it; nil for entries that are no objects.
@@ -64,52 +85,8 @@ import Testing
     }
 
     private func text(_ json: Data) throws -> String {
-        let object = try JSONSerialization.jsonObject(with: json)
+        let fields = try #require(try JSONSerialization.jsonObject(with: json) as? [String: Any])
+        let object = fields.filter { !Self.retiredFields.contains($0.key) }
         return String(decoding: try JSONSerialization.data(withJSONObject: object, options: .sortedKeys), as: UTF8.self)
-    }
-
-    // MARK: Messages
-
-    /// Each line of the file is a message's type and its bytes in base64. The messages of 03b500b are those of 0.1.0.
-    @Test(arguments: ["d5fae4e", "0.1.0"]) func `messages of a former release are understood`(_ release: String) throws {
-        for line in try String(contentsOf: file("\(release).messages"), encoding: .utf8).split(separator: "\n") {
-            let parts = line.split(separator: " ")
-            let bytes = try #require(Data(base64Encoded: String(parts[1])))
-            switch parts[0] {
-            case "AgentMessage":
-                switch try WireAgentMessage(serializedBytes: bytes).message {
-                case .report(let wire):
-                    #expect(try NodeReport(wire).description.hostname != nil)
-                    if wire.format == .typed { try decode(wire.encodedDescription, as: WireNodeDescription.self) }
-                case .statuses(let wire):
-                    for status in wire.statuses { #expect(try TaskReport(status).status.timestamp.nanoseconds > 0) }
-                case .heartbeat: break
-                case nil: Issue.record("unknown message: \(line)")
-                }
-            case "ManagerMessage":
-                switch try decode(bytes, as: WireManagerMessage.self).message {
-                case .desiredState(let wire): #expect(DesiredNodeState(wire) != nil)
-                case .assignments(let wire):
-                    var assignments = Assignments(isComplete: false)
-                    try assignments.append(wire)
-                case .heartbeat, .logs: break
-                case nil: Issue.record("unknown message: \(line)")
-                }
-            case "IssueNodeCertificateRequest": try decode(bytes, as: WireIssueNodeCertificateRequest.self)
-            case "IssueNodeCertificateResponse": try decode(bytes, as: WireIssueNodeCertificateResponse.self)
-            case "JoinRequest": try decode(bytes, as: WireJoinRequest.self)
-            case "JoinResponse": try decode(bytes, as: WireJoinResponse.self)
-            default: Issue.record("unknown type: \(line)")
-            }
-        }
-    }
-
-    /// Decodes a message, and expects it to have no unknown fields, which appear as numbers in the text.
-    @discardableResult
-    private func decode<Value: SwiftProtobuf.Message>(_ bytes: Data, as type: Value.Type) throws -> Value {
-        let message = try Value(serializedBytes: bytes)
-        let text = message.textFormatString()
-        #expect(text.range(of: "(?m)^ *[0-9]", options: .regularExpression) == nil, "\(text)")
-        return message
     }
 }

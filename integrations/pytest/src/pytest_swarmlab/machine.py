@@ -37,8 +37,7 @@ class Machine(Shell):
         return self._swarm.address(self.name)
 
     def _run(self, command: str, timeout: float, *, strict: bool) -> Result:
-        # Without strictness, tests rely on the order of both kinds of output.
-        line = STRICT + command if strict else f"exec 2>&1; {command}"
+        line = STRICT + command if strict else command
         return capture(["ssh", *self._swarm.ssh_options, self.name, line], f"{self.name}: `{command}`", timeout)
 
     def _is_lost(self, result: Result) -> bool:

@@ -25,7 +25,6 @@ if TYPE_CHECKING:
 kept = pytest.StashKey["Swarm"]()
 started = pytest.StashKey[float]()
 current = pytest.StashKey["Swarm"]()
-differences = pytest.StashKey[set[str]]()
 description = pytest.StashKey[dict[str, Any]]()
 
 
@@ -39,9 +38,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     group.addoption(
         "--swarmlab-orchestrator",
         choices=["swarmd", "engine"],
-        help="engine is Docker's own Swarm mode (default: that of the lab file, then $LAB_TEST_ORCHESTRATOR)",
+        help="engine is Docker's own Swarm mode (default: that of the lab file, then $LAB_TEST_ORCHESTRATOR, then engine where it can run)",
     )
-    group.addoption("--swarmlab-faithful", action="store_true", help="make swarmd fail where Docker's Swarm mode fails, and as slowly")
+    group.addoption("--swarmlab-faithful", action="store_true", help="keep Docker's timeouts although the lab file shortens them")
     group.addoption(
         "--swarmlab-allow",
         action="append",
@@ -84,19 +83,14 @@ def chosen_orchestrator(config: pytest.Config) -> str | None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """Says whose timeouts decide on the times that the tests measure."""
+    """Says which orchestrator decides on the results of the tests."""
     config = session.config
     reporter = config.pluginmanager.get_plugin("terminalreporter")
     if reporter is None or not describe(config):
         return
-    if chosen_orchestrator(config) == "engine":
-        reporter.write_line("swarmlab: times are those of Docker's Swarm mode")
-        return
+    swarm = "Docker's Swarm mode" if chosen_orchestrator(config) == "engine" else "swarmd"
     is_faithful = config.getoption("--swarmlab-faithful") or describe(config).get("faithful")
-    timeouts = "Docker's" if is_faithful else "its own, shorter"
-    reporter.write_line(
-        f"swarmlab: times are those of swarmd with {timeouts} timeouts; LAB_TEST_ORCHESTRATOR=engine measures Docker's Swarm mode"
-    )
+    reporter.write_line(f"swarmlab: times are those of {swarm}{'' if is_faithful else ' with shorter timeouts'}")
 
 
 def scope(fixture_name: str, config: pytest.Config) -> Literal["function", "module", "session"]:
@@ -156,29 +150,10 @@ def swarm(request: pytest.FixtureRequest, swarmlab_pool: Pool) -> Iterator[Swarm
     with applied(swarm.environment_changes):
         yield swarm
     del request.config.stash[current]
-    record_differences(request.config, swarm)
     if request.config.stash.get(kept, None) is swarm:
         swarmlab_pool.leave(swarm)
     else:
         swarmlab_pool.give_back(swarm)
-
-
-def record_differences(config: pytest.Config, swarm: Swarm) -> None:
-    """Remembers for the summary where swarmd was more forgiving than Docker. A rewind erases that."""
-    from .commands import CommandFailed
-
-    found = config.stash.setdefault(differences, set())
-    # A test may have removed its machines.
-    with suppress(CommandFailed):
-        found.update(swarm.lab("differences").splitlines())
-    getattr(config, "workeroutput", {})["swarmlab_differences"] = sorted(found)
-
-
-@pytest.hookimpl(optionalhook=True)
-def pytest_testnodedown(node: Any) -> None:
-    """Collects the differences that a worker of pytest-xdist has seen."""
-    found = getattr(node, "workeroutput", {}).get("swarmlab_differences", [])
-    node.config.stash.setdefault(differences, set()).update(found)
 
 
 # The newer `wrapper=True` would break every test run with the pluggy of Debian 12.
@@ -198,7 +173,7 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
 
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> Generator[None, object, None]:
-    """Names skipped steps and swarmd's help. Keeps GitHub from taking the output of services in the reports for commands."""
+    """Names skipped steps. Keeps GitHub from taking the output of services in the reports for commands."""
     file = config.getoption("--swarmlab")
     token = os.urandom(16).hex() if file and os.environ.get("GITHUB_ACTIONS") == "true" else None
     if token:
@@ -208,11 +183,6 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
         terminalreporter.write_line(f"::{token}::")
     if file and not config.getoption("--swarmlab-steps") and (count := describe(config).get("steps")):
         terminalreporter.write_line(f"swarmlab: skipped the {count} steps of {file}; --swarmlab-steps runs them before the tests")
-    if found := config.stash.get(differences, set()):
-        terminalreporter.write_line("swarmlab: swarmd was more forgiving than Docker's Swarm mode in these tests:")
-        for case in sorted(found):
-            terminalreporter.write_line(f"  - {case}.")
-        terminalreporter.write_line("To test without this help, add --swarmlab-faithful, or put faithful: true in the lab file.")
 
 
 def add_evidence(report: pytest.TestReport, swarm: Swarm, config: pytest.Config, seconds: float) -> None:

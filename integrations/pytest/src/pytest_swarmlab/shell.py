@@ -17,8 +17,7 @@ __tracebackhide__ = True
 class Shell(ABC):
     """A place that runs commands.
 
-    A strict command stops at its first failure, returns standard output alone, and never fails as expected for lack of a program. The
-    parameter `strict` is by default that of the lab file.
+    A strict command stops at its first failure, also in a pipeline. The parameter `strict` is by default that of the lab file.
     """
 
     def __init__(self, name: str, *, strict: bool) -> None:
@@ -36,24 +35,24 @@ class Shell(ABC):
         return self._strict if strict is None else strict
 
     def execute(self, command: str, timeout: float = TIMEOUT, *, strict: bool | None = None) -> tuple[int, str]:
-        """Runs a command in a shell, and returns its exit status and output. Without a connection, the status is 255."""
+        """Runs a command in a shell, and returns its exit status and standard output. Without a connection, the status is 255."""
         result = self._run(command, timeout, strict=self._is_strict(strict))
-        return result.status, result.stdout if self._is_strict(strict) else result.output
+        return result.status, result.stdout
 
     def succeed(self, command: str, timeout: float = TIMEOUT, *, strict: bool | None = None) -> str:
         result = self._run(command, timeout, strict=self._is_strict(strict))
         if result.status != 0:
             raise CommandFailed(f"{self.name}: `{command}` ended with {result.status}:\n{result.output[-4000:]}")
-        return result.stdout if self._is_strict(strict) else result.output
+        return result.stdout
 
     def fail(self, command: str, timeout: float = TIMEOUT, *, strict: bool | None = None) -> str:
-        """Returns both kinds of output, also in the strict form: the reason is usually on standard error."""
+        """Returns both kinds of output: the reason is usually on standard error."""
         result = self._run(command, timeout, strict=self._is_strict(strict))
         if result.status == 0:
             raise CommandFailed(f"{self.name}: `{command}` succeeded:\n{result.output[-4000:]}")
         if self._is_lost(result):
             raise CommandFailed(f"{self.name} does not answer, so `{command}` has no result:\n{result.output[-4000:]}")
-        if self._is_strict(strict) and result.status == NOT_FOUND:
+        if result.status == NOT_FOUND or ": command not found" in result.output:
             raise CommandFailed(f"{self.name}: `{command}` needs a program that was not found:\n{result.output[-4000:]}")
         return result.output
 

@@ -43,7 +43,7 @@ class Swarm:
         self.file = file
         self.instance = instance
         #: The default for commands and watches, from the lab file.
-        self.strict = False
+        self.strict = True
         self._folder = Folder()
         self.ssh_options: list[str] = []
         self._addresses: dict[str, str] = {}
@@ -228,7 +228,7 @@ class Swarm:
             return None
         kept = {row[0] for row in map(str.split, answer[1].splitlines()) if row[1] != "Shutdown"}
         # Docker waits for nodes that are down, and then fails.
-        text = answer[0].execute(f"timeout 10 docker service logs --no-trunc -- {shlex.quote(service)}", strict=False)[1]
+        text = answer[0].execute(f"timeout 10 docker service logs --no-trunc -- {shlex.quote(service)} 2>&1")[1]
         return [line for task, line in re.findall(r"^\S+\.(\w+)@\S+ +\| (.*)$", text, re.MULTILINE) if task in kept]
 
     def tasks(self, service: str) -> list[Task]:
@@ -250,8 +250,8 @@ class Swarm:
     # MARK: faults
 
     def watch(self, url: str, every: float = 0.1, *, strict: bool | None = None, host: str | None = None) -> Watch:
-        """Records who answers at an address while its block runs."""
-        return Watch(url, every, strict=self.strict if strict is None else strict, host=host)
+        """Records who answers at an address while its block runs. `strict` has no effect, because every watch is strict."""
+        return Watch(url, every, host=host)
 
     def writes(self, write: Write, read: Read, every: float = 0.05, timeout: float = TIMEOUT) -> Writes:
         """Stores numbered values while its block runs, and fails if an acknowledged one is missing afterwards."""

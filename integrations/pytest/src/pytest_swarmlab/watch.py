@@ -35,16 +35,15 @@ class Answer:
 class Watch:
     """Asks an address again and again while its block runs, with a new connection each time.
 
-    For a strict watch, statuses from 500 are an outage, too. `host` replaces the header Host, for a proxy that routes by names.
+    A status from 500 is an outage, too. `host` replaces the header Host, for a proxy that routes by names.
     """
 
-    def __init__(self, url: str, every: float = 0.1, timeout: float = 1, *, strict: bool = False, host: str | None = None) -> None:
+    def __init__(self, url: str, every: float = 0.1, timeout: float = 1, *, host: str | None = None) -> None:
         if not url.startswith(("http://", "https://")):
             raise ValueError(f"cannot watch {url!r}: begin the address with http:// or https://")
         self.url = url
         self.answers: list[Answer] = []
         self._request = urllib.request.Request(url, headers={"Host": host} if host else {})
-        self._strict = strict
         self._every = every
         self._timeout = timeout
         self._start = time.monotonic()
@@ -66,7 +65,7 @@ class Watch:
         if error is not None:
             return
         statuses = sorted({answer.status for answer in self.answers if answer.status})
-        if not statuses or (self._strict and statuses[0] >= 400):
+        if not statuses or statuses[0] >= 400:
             got = f"only the statuses {statuses}" if statuses else "no answer"
             raise CommandFailed(f"{len(self.answers)} requests to {self.url} got {got}: check the address, and wait for the service first")
         end = time.monotonic() + PATIENCE
@@ -92,8 +91,9 @@ class Watch:
                 start = None
         return longest if start is None and self.answers else math.inf
 
-    def _is_failure(self, answer: Answer) -> bool:
-        return answer.status is None or (self._strict and answer.status >= 500)
+    @staticmethod
+    def _is_failure(answer: Answer) -> bool:
+        return answer.status is None or answer.status >= 500
 
     def _run(self) -> None:
         self.answers.append(self._ask())

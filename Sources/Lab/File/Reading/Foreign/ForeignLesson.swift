@@ -34,6 +34,7 @@ struct ForeignLesson {
         var topology = Topology(
             name: name, summary: LocalizedText(title), machines: machines.map { .init(name: $0, role: .none) })
         topology.usesRoot = true
+        topology.isImported = true
         topology.syllabus.title = LocalizedText(title)
         for var section in sections {
             section.text = withCommandsForMachinesOnly(section.text)

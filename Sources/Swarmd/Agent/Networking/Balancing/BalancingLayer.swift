@@ -1,5 +1,3 @@
-import FoundationEssentials
-import Glibc
 import Logging
 import NFTables
 import SwarmModel
@@ -7,16 +5,15 @@ import SwarmSupport
 
 /// Writes the nftables rules for overlay networks: virtual addresses, published ports, isolation.
 ///
-/// Each change replaces the rules in one transaction, so no packet sees half of them. Call `apply` again after an interface has
-/// joined a bridge, or if another program has removed the rules.
+/// Each change replaces the rules in one transaction, so no packet sees half of them. Call `apply` again if another program
+/// has removed the rules.
 ///
-/// In a faithful swarm, published ports are closed while the engine's own rules are missing. Docker loses its ports in the same flush.
+/// Published ports are closed while the engine's own rules are missing. Docker loses its ports in the same flush.
 actor BalancingLayer: NetworkLayer {
     private let nodeID: String
     private let nft: NFTCommand
     private let iptables: IPTablesCommand
     private let transactions: LocalTransactionTracker
-    private let interfaces: String
     private let removeFlows: @Sendable (StaleFlows) async -> Void
     private let logger: Logger
 
@@ -36,13 +33,12 @@ actor BalancingLayer: NetworkLayer {
     private var flushRecord: Task<Void, any Error>?
 
     /// - Parameters:
-    ///   - interfaces: the sysfs folder of network interfaces.
     ///   - address: the address to reserve published ports on, in network byte order; 0 for all addresses.
     ///   - transactions: tells if another program may have changed the engine's chains.
     ///   - removeFlows: removes outdated UDP entries from connection tracking.
     init(
         nodeID: String, nft: NFTCommand = NFTCommand(), iptables: IPTablesCommand = IPTablesCommand(),
-        transactions: LocalTransactionTracker = LocalTransactionTracker(), interfaces: String = "/sys/class/net",
+        transactions: LocalTransactionTracker = LocalTransactionTracker(),
         address: UInt32 = 0,
         removeFlows: @escaping @Sendable (StaleFlows) async -> Void = { _ in }, logger: Logger
     ) {
@@ -50,7 +46,6 @@ actor BalancingLayer: NetworkLayer {
         self.nft = nft
         self.iptables = iptables
         self.transactions = transactions
-        self.interfaces = interfaces
         self.removeFlows = removeFlows
         self.logger = logger
         reservations = PortReservations(address: address, logger: logger)
@@ -64,7 +59,7 @@ actor BalancingLayer: NetworkLayer {
         reservations.reserve(ports)
         let input = RuleInput(networks, nodeID: nodeID)
         let wasFlushed = isFlushed == true
-        let closed = wasFlushed && input.isFaithful ? ports : reservations.occupied
+        let closed = wasFlushed ? ports : reservations.occupied
         let table = BalancingRules(input, occupied: closed, shared: reservations.shared).table
         let next = StaleFlows.Destinations(input, occupied: closed)
         let earlier = applied
@@ -73,18 +68,17 @@ actor BalancingLayer: NetworkLayer {
         applied = table
         await updateReturnRules(input)
         reservations.release(except: ports)
-        for network in networks.networks.values { prepare(network) }
         if !networks.networks.isEmpty { await updateEngineRules() }
 
         let stale = StaleFlows(from: destinations, to: next)
         destinations = next
         if !stale.isEmpty { await removeFlows(stale) }
-        recordFlush(isFlushed == true && !ports.isEmpty, isFaithful: input.isFaithful)
-        if input.isFaithful, wasFlushed != (isFlushed == true) { try await apply(networks) }
+        recordFlush(isFlushed == true && !ports.isEmpty)
+        if wasFlushed != (isFlushed == true) { try await apply(networks) }
     }
 
     /// Logs a flush once, if it lasts. An engine that starts removes its own rules for a moment.
-    private func recordFlush(_ concernsPorts: Bool, isFaithful: Bool) {
+    private func recordFlush(_ concernsPorts: Bool) {
         guard concernsPorts else {
             flushRecord.take()?.cancel()
             return
@@ -92,7 +86,6 @@ actor BalancingLayer: NetworkLayer {
         guard flushRecord == nil else { return }
         flushRecord = Task { [logger] in
             try await Task.sleep(for: Timeouts.ofThisHost.connection)
-            guard isFaithful else { return logger.notice("\(Kindness.flushedFirewall)") }
             logger.warning("published ports are closed, because the engine's iptables rules were removed: restart Docker")
         }
     }
@@ -170,30 +163,6 @@ actor BalancingLayer: NetworkLayer {
                 logger.warning("cannot add rules to the engine's iptables chains", metadata: ["error": "\(error)"])
             }
             engineRulesError = "\(error)"
-        }
-    }
-
-    /// Configures the bridge's ports for the rules. `LinkReconciler` configures the bridge itself.
-    private func prepare(_ network: NetworkAssignment) {
-        // A container that connects to its own service may be balanced to itself. Beside an engine, rules see frames within the
-        // bridge, and such a frame has to leave by the port it came from.
-        let ports = "\(interfaces)/\(network.bridge)/brif"
-        for port in (try? FileManager.default.contentsOfDirectory(atPath: ports)) ?? [] where port != network.tunnel {
-            write("1", to: "\(ports)/\(port)/hairpin_mode")
-        }
-    }
-
-    /// Writes a setting only if it differs: the kernel reports writes, and a report leads here again.
-    private func write(_ value: String, to file: String) {
-        let descriptor = open(file, O_RDWR | O_CLOEXEC)
-        // A port that is missing now is either gone or covered by the next call.
-        guard descriptor >= 0 else { return }
-        defer { close(descriptor) }
-        var buffer = [UInt8](repeating: 0, count: 8)
-        let count = read(descriptor, &buffer, buffer.count)
-        guard !(count > 0 && buffer[..<count].starts(with: value.utf8)) else { return }
-        if pwrite(descriptor, value, value.utf8.count, 0) < 0 {
-            logger.warning("cannot set \(file) to \(value)", metadata: ["reason": "\(String(cString: strerror(errno)))"])
         }
     }
 }

@@ -42,10 +42,10 @@ struct BalancingRules: Sendable, Equatable {
             for address in addresses { taken.elements.insert("\(address) . \(word: port.transport.rawValue) . \(port.number)") }
         }
         table.sets = [virtual, balanced, published, unready, taken] + input.sets
-        if input.isFaithful { table.sets.append(NamedSet("hidden", type: "ipv4_addr", elements: input.hidden.map { "\($0)" })) }
+        table.sets.append(NamedSet("hidden", type: "ipv4_addr", elements: input.hidden.map { "\($0)" }))
         table.chains =
             destinations + Self.translation(input) + Self.isolation + Self.early(input)
-            + Self.encryption(input) + [Self.direct(input)]
+            + Self.encryption(input) + [Self.direct]
     }
 
     /// Balances a service's virtual address over its ready tasks. Without any, connections are refused.
@@ -101,16 +101,12 @@ extension BalancingRules {
         ]
         if let ingress = input.ingress {
             let bridge: FilterText = "ct status dnat oifname \(ingress.quoted)"
-            let accept: FilterText =
-                input.isFaithful
-                ? "accept"
-                : #"counter accept comment "more forgiving than Docker: a task saw the address of its client. Docker shows one of the ingress network""#
             sources += [
-                // Keep the client's address if replies pass this node anyway: for its own tasks, and for remote tasks whose
-                // replies `ReturnRules` sends back. Exceptions are this node's loopback address, which cannot be replied to, and
+                // Services that ask for it keep the client's address. The replies of this node's tasks pass it anyway, and
+                // `ReturnRules` sends the others back. Exceptions are this node's loopback address, which cannot be replied to, and
                 // clients in overlay networks, which have shorter paths. SCTP replies from the address nearest to the client,
                 // whichever one the client used.
-                "\(bridge) meta l4proto != sctp ip daddr @reachable ip saddr != @subnets fib saddr type != local \(accept)",
+                "\(bridge) meta l4proto != sctp ip daddr @reachable ip saddr != @subnets fib saddr type != local accept",
                 "\(bridge) snat ip to \(ingress.address)",
             ]
         }
@@ -122,7 +118,7 @@ extension BalancingRules {
             "meta nfproto ipv4 fib daddr type local meta l4proto . th dport vmap @published",
         ]
         // Docker resets a connection that it has forgotten. Connection tracking would take it up again in its middle.
-        let forgotten: [FilterText] = input.isFaithful ? ["tcp flags & (syn | ack) != syn accept"] : []
+        let forgotten: [FilterText] = ["tcp flags & (syn | ack) != syn accept"]
         return [
             Chain(
                 "prerouting", hook: "nat hook prerouting priority dstnat - 1",
@@ -180,19 +176,11 @@ extension BalancingRules {
         Chain("redirects", hook: "filter hook output priority filter - 1", rules: ["oifname \(ours) icmp type redirect drop"]),
     ]
 
-    /// Judges connections from programs on the node to overlay addresses. Docker's nodes have no route to those.
-    ///
-    /// The comments of counters stand for a `Kindness`.
-    static func direct(_ input: RuleInput) -> Chain {
-        let rules: [FilterText] =
-            input.isFaithful
-            // swarmd forwards DNS queries to containers.
-            ? ["meta l4proto { tcp, udp } th dport 53 accept", "ct state new ct original ip daddr @hidden goto refuse"]
-            : [
-                #"ct state new ct original ip daddr @virtual counter comment "more forgiving than Docker: a node reached the virtual address of a service. With Docker, only containers do""#
-            ]
-        return Chain("direct", hook: "filter hook output priority filter - 1", rules: rules)
-    }
+    /// Refuses connections from programs on the node to overlay addresses, except swarmd's DNS queries. Docker's nodes have no route
+    /// to those.
+    static let direct = Chain(
+        "direct", hook: "filter hook output priority filter - 1",
+        rules: ["meta l4proto { tcp, udp } th dport 53 accept", "ct state new ct original ip daddr @hidden goto refuse"])
 
     /// Drops forged packets, and exempts bulk traffic from connection tracking.
     ///
@@ -245,6 +233,10 @@ extension BalancingRules {
         // The VNI has 24 bits and starts 12 bytes after the beginning of the UDP header.
         let numbers = list(encrypted.map(\.assignment.vni))
         return [
+            // After the node's own firewall, which has to let the probe pass.
+            Chain(
+                "esp-probe", hook: "filter hook input priority filter + 100",
+                rules: ["meta nfproto ipv4 esp spi \(ESPProbe.index) reject with icmp type prot-unreachable"]),
             Chain(
                 "sealed-in", hook: "filter hook prerouting priority raw - 1",
                 rules: [

@@ -6,10 +6,9 @@ import NIOPosix
 import Netlink
 import SwarmModel
 
-/// Forgets idle TCP connections to virtual addresses and published ports in a faithful swarm, as Docker's load balancer does.
+/// Forgets idle TCP connections to virtual addresses and published ports, as Docker's load balancer does.
 ///
-/// Connection tracking keeps them for days. A timeout in the rules would need a kernel option that some hosts of light machines lack,
-/// and could not notice the `Kindness` in other swarms.
+/// Connection tracking keeps them for days. A timeout in the rules would need a kernel option that some hosts of light machines lack.
 actor IdleConnectionLayer: NetworkLayer {
     /// The longest timeout of TCP connections that are opening, closing or waiting for an acknowledgement.
     private static let transientTimeout: Duration = .seconds(300)
@@ -53,14 +52,10 @@ actor IdleConnectionLayer: NetworkLayer {
     func sweep() async throws -> Duration {
         guard !networks.services.isEmpty else { return limit }
         let (networks, timeout) = (networks, try establishedTimeout())
-        return try await NIOThreadPool.singleton.runIfActive { [flows, limit, logger] in
+        return try await NIOThreadPool.singleton.runIfActive { [flows, limit] in
             let connections = try Self.established(in: flows, toServicesOf: networks)
             let expired = connections.filter { timeout - $0.timeout >= limit }
-            if networks.isFaithful == true {
-                for connection in expired { try flows.forget(connection) }
-            } else if !expired.isEmpty {
-                logger.notice("\(Kindness.idleConnection)")
-            }
+            for connection in expired { try flows.forget(connection) }
             return connections.map { limit - (timeout - $0.timeout) }.filter { $0 > .zero }.reduce(limit, min)
         }
     }

@@ -31,7 +31,6 @@ struct RuleInput: Sendable {
     }
 
     let nodeID: String
-    let isFaithful: Bool
     var networks: [Network] = []
     /// Underlay addresses of the other nodes.
     private var peers: Set<IPAddress> = []
@@ -40,14 +39,13 @@ struct RuleInput: Sendable {
     private var connected: Set<IPv4Address> = []
     /// Addresses of all tasks in the ingress network.
     private var exposed: [IPv4Address] = []
-    /// In a faithful swarm, the addresses that programs on the node cannot reach: all but those that the engine's proxy may need.
-    private(set) var hidden: [IPv4Address] = []
+    /// The addresses that programs on the node cannot reach: all but those that the engine's proxy may need.
+    let hidden: [IPv4Address]
 
     /// Skips networks with invalid addresses.
     init(_ networks: NodeNetworks, nodeID: String) {
         self.nodeID = nodeID
-        isFaithful = networks.isFaithful == true
-        if isFaithful { hidden = Self.hidden(in: networks, from: nodeID) }
+        hidden = Self.hidden(in: networks, from: nodeID)
         let services = Dictionary(grouping: networks.services.values, by: \.networkID)
         let endpoints = Dictionary(grouping: networks.endpoints.values, by: \.networkID)
         for network in networks.networks.values.sorted(by: { $0.id < $1.id }) {
@@ -60,11 +58,11 @@ struct RuleInput: Sendable {
                 guard let address = Self.address(of: endpoint) else { continue }
                 if network.isIngress { exposed.append(address) }
                 if endpoint.isReady { ready[endpoint.serviceID, default: []].append(address) }
-                if endpoint.nodeID == nodeID {
-                    let seesClients = !isFaithful || keeping.contains(endpoint.serviceID)
-                    if endpoint.hasLocalNetworks != true, seesClients { local.append(address) }
-                } else if keeping.contains(endpoint.serviceID) {
+                guard keeping.contains(endpoint.serviceID) else { continue }
+                if endpoint.nodeID != nodeID {
                     transparent.append(address)
+                } else if endpoint.hasLocalNetworks != true {
+                    local.append(address)
                 }
             }
             let others = keeping.isEmpty ? [] : networks.peers.values.filter { $0.networkID == network.id && $0.nodeID != nodeID }

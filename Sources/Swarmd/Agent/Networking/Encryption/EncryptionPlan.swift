@@ -23,8 +23,8 @@ struct EncryptionPlan: Sendable, Equatable {
 
     /// Returns nil if no network is encrypted.
     ///
-    /// - Parameter underlayMTU: the MTU between nodes.
-    init?(_ networks: NodeNetworks, node: String, key: TunnelKey, underlayMTU: Int) {
+    /// - Parameter unreachable: the IDs of nodes to leave out.
+    init?(_ networks: NodeNetworks, node: String, key: TunnelKey, without unreachable: Set<String> = []) {
         let encrypted = networks.networks.values.filter(\.isEncrypted)
         guard let dataPathPort = encrypted.first?.dataPathPort, let port = UInt16(exactly: dataPathPort + 1),
             let privateKey = WireGuardKey(bytes: key.bytes), let publicKey = WireGuardKey(bytes: key.publicBytes)
@@ -37,12 +37,12 @@ struct EncryptionPlan: Sendable, Equatable {
         self.privateKey = privateKey
         self.publicKey = publicKey
         let underlay = nodes[node].flatMap { IPAddress($0.underlay) }
-        // Linux disables IPv6 on devices with a smaller MTU.
-        mtu = max(underlayMTU - Network.wireGuardOverhead(overIPv6: underlay?.isIPv4 == false), 1280)
+        mtu = LinkPlan.underlayMTU - Network.wireGuardOverhead(overIPv6: underlay?.isIPv4 == false)
         // A key identifies one peer.
         var keys = [publicKey]
         peers = []
-        for peer in nodes.values.sorted(by: { $0.nodeID < $1.nodeID }) where peer.nodeID != node {
+        for peer in nodes.values.sorted(by: { $0.nodeID < $1.nodeID })
+        where peer.nodeID != node && !unreachable.contains(peer.nodeID) {
             guard let key = peer.tunnelKey.flatMap(TunnelKey.publicBytes(of:)).flatMap({ WireGuardKey(bytes: $0) }),
                 let underlay = IPAddress(peer.underlay), !keys.contains(key)
             else { continue }

@@ -43,7 +43,7 @@ private struct EncryptionReconciler {
         let addresses = try route.addresses(ipv6: true).filter { $0.link == link.index }
         for address in addresses where address != wanted { try route.remove(address) }
         if !addresses.contains(wanted) {
-            allowIPv6()
+            try allowIPv6()
             try route.add(wanted)
         }
         return true
@@ -67,10 +67,12 @@ private struct EncryptionReconciler {
     }
 
     /// Enables IPv6 on this device even if the administrator has disabled it by default: it is not visible outside.
-    private func allowIPv6() {
+    private func allowIPv6() throws(NetlinkError) {
+        let doing = "enable IPv6 on the link \(EncryptionPlan.device)"
         let file = open("/proc/sys/net/ipv6/conf/\(EncryptionPlan.device)/disable_ipv6", O_WRONLY | O_CLOEXEC)
+        // Where the setting is missing or read-only, the address that follows shows whether it was needed.
         guard file >= 0 else { return }
-        _ = write(file, "0", 1)
-        close(file)
+        defer { close(file) }
+        guard write(file, "0", 1) == 1 else { throw NetlinkError(code: errno, doing: doing) }
     }
 }

@@ -41,7 +41,7 @@ actor FastPathLayer: NetworkLayer {
 
     func apply(_ networks: NodeNetworks) {
         // This plan is not applied, so its MTU does not matter.
-        plan = LinkPlan(networks, node: nodeID, underlayMTU: 1500)
+        plan = LinkPlan(networks, node: nodeID)
         wake.yield()
     }
 

@@ -60,11 +60,11 @@ actor GatewayLayer: NetworkLayer {
     private func update() async {
         guard let input else { return }
         do {
-            guard !input.networks.isEmpty, let bridge = await link(EngineNetworks.gatewayBridgeName) else {
+            guard !input.networks.isEmpty, let bridge = try await link(EngineNetworks.gatewayBridgeName) else {
                 return try await removeRouter()
             }
-            let port = await link(GatewayRules.bridgeLink)
-            if await link(GatewayRules.overlayLink)?.isUp != true || port?.isUp != true || port?.master != bridge.index {
+            let port = try await link(GatewayRules.bridgeLink)
+            if try await link(GatewayRules.overlayLink)?.isUp != true || port?.isUp != true || port?.master != bridge.index {
                 try await put(GatewayRules.none)
                 guard try await createRouter(at: bridge) else { return }
             }
@@ -82,10 +82,10 @@ actor GatewayLayer: NetworkLayer {
 
     /// - Returns: false if the bridge has no address yet.
     private func createRouter(at bridge: Link) async throws -> Bool {
-        let prefix = await links.onThread { [route = links.route] in
-            try? route.addresses().first { $0.link == bridge.index }?.prefix
-        }
-        guard let prefix, let gateway = IPv4Address("\(prefix.address)") else { return false }
+        let addresses = try await links.onThread { [route = links.route] in Result { try route.addresses() } }.get()
+        guard let prefix = addresses.first(where: { $0.link == bridge.index })?.prefix,
+            let gateway = IPv4Address("\(prefix.address)")
+        else { return false }
         let subnet = IPv4Block(containing: gateway, length: prefix.length)
         routes = nil
         try await runScript([subnet.text(of: Self.address(in: subnet, besides: gateway)), "\(gateway)", "\(bridge.mtu)"])
@@ -94,13 +94,13 @@ actor GatewayLayer: NetworkLayer {
 
     private func removeRouter() async throws {
         try await put(GatewayRules.none)
-        if await link(GatewayRules.overlayLink) != nil { try await runScript([]) }
+        if try await link(GatewayRules.overlayLink) != nil { try await runScript([]) }
     }
 
     /// Routes replies with the MTU of their network, because `dup` forbids the node to fragment them.
     private func updateRoutes(_ input: RuleInput) async throws {
         var wanted: [IPv4Block: Int] = [:]
-        for network in input.networks { wanted[network.subnet] = await link(network.assignment.bridge)?.mtu }
+        for network in input.networks { wanted[network.subnet] = try await link(network.assignment.bridge)?.mtu }
         guard wanted != routes else { return }
         let outdated = (routes ?? [:]).keys.filter { wanted[$0] == nil }
         let commands = outdated.map { "route delete \($0)\n" } + wanted.map { "route replace \($0) dev inner mtu \($1)\n" }
@@ -116,8 +116,8 @@ actor GatewayLayer: NetworkLayer {
         applied = table
     }
 
-    private func link(_ name: String) async -> Link? {
-        await links.onThread { [route = links.route] in try? route.link(named: name) }
+    private func link(_ name: String) async throws -> Link? {
+        try await links.onThread { [route = links.route] in Result { try route.link(named: name) } }.get()
     }
 
     private func runScript(_ arguments: [String]) async throws {

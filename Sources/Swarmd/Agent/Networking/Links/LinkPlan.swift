@@ -53,15 +53,17 @@ public struct LinkPlan: Sendable, Equatable {
 
     public init(overlays: [Overlay]) { self.overlays = overlays }
 
-    /// - Parameter underlayMTU: the MTU between nodes.
-    public init(_ all: NodeNetworks, node: String, underlayMTU: Int) {
+    /// The MTU that Docker assumes between nodes, whatever their interfaces have.
+    static let underlayMTU = 1500
+
+    public init(_ all: NodeNetworks, node: String) {
         var members: [String: (peers: [PeerAssignment], endpoints: [EndpointAssignment], services: [ServiceAssignment])] = [:]
         for peer in all.peers.values { members[peer.networkID, default: ([], [], [])].peers.append(peer) }
         for endpoint in all.endpoints.values { members[endpoint.networkID, default: ([], [], [])].endpoints.append(endpoint) }
         for service in all.services.values { members[service.networkID, default: ([], [], [])].services.append(service) }
         overlays = all.networks.values.compactMap { network in
             let (peers, endpoints, services) = members[network.id] ?? ([], [], [])
-            return Overlay(network, node, underlayMTU, peers, endpoints, services)
+            return Overlay(network, node, peers, endpoints, services)
         }.sorted { $0.bridge < $1.bridge }
     }
 }
@@ -84,7 +86,7 @@ extension LinkPlan {
     public static func isManaged(_ name: String) -> Bool { name.hasPrefix(bridgePrefix) || name.hasPrefix(tunnelPrefix) }
 
     /// Returns the MTU of a network: the assigned one, or what the tunnel leaves of the underlay's.
-    public static func mtu(of network: NetworkAssignment, underlay: IPAddress?, underlayMTU: Int) -> Int {
+    public static func mtu(of network: NetworkAssignment, underlay: IPAddress?) -> Int {
         if let mtu = network.mtu { return mtu }
         return max(underlayMTU - Network.overhead(isEncrypted: network.isEncrypted, overIPv6: underlay?.isIPv4 == false), 68)
     }
@@ -93,7 +95,7 @@ extension LinkPlan {
 extension LinkPlan.Overlay {
     /// Returns nil if the node's own address is invalid.
     fileprivate init?(
-        _ network: NetworkAssignment, _ node: String, _ underlayMTU: Int, _ peers: [PeerAssignment],
+        _ network: NetworkAssignment, _ node: String, _ peers: [PeerAssignment],
         _ endpoints: [EndpointAssignment],
         _ services: [ServiceAssignment]
     ) {
@@ -106,7 +108,7 @@ extension LinkPlan.Overlay {
         let local = underlays[node]
         bridge = network.bridge
         mac = MACAddress(overlay: own)
-        mtu = LinkPlan.mtu(of: network, underlay: underlay, underlayMTU: underlayMTU)
+        mtu = LinkPlan.mtu(of: network, underlay: underlay)
         routesLoopback = network.isIngress
         let keeping = network.keepingClientAddresses(services)
         acceptsOwnAddresses = !keeping.isEmpty

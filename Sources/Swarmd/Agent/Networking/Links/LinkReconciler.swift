@@ -23,6 +23,7 @@ struct LinkReconciler {
                 attempt(overlay) { reconciler throws(NetlinkError) in
                     let bridge = try reconciler.makeBridge(overlay, links[overlay.bridge])
                     made.append((overlay, bridge.index, nil))
+                    try reconciler.reflect(links.values.filter { $0.master == bridge.index && $0.vxlan == nil })
                     guard let tunnel = overlay.tunnel else { return }
                     made[made.count - 1].tunnel = try reconciler.makeTunnel(tunnel, mtu: overlay.mtu, bridge, links[tunnel.name])
                         .index
@@ -81,6 +82,20 @@ struct LinkReconciler {
         try configure(bridge, mac: overlay.mac, mtu: overlay.mtu, master: nil, ipv4: ipv4)
         try activate(bridge)
         return bridge
+    }
+
+    /// Turns on the hairpin mode of containers' ports, because a connection to a container's own service may be balanced to itself.
+    private mutating func reflect(_ ports: [Link]) throws(NetlinkError) {
+        for port in ports {
+            guard var settings = port.bridgePort, !settings.reflects else { continue }
+            settings.reflects = true
+            do throws(NetlinkError) {
+                try change { [settings] route throws(NetlinkError) in try route.set(port: port, settings) }
+            } catch {
+                // The container may have ended meanwhile.
+                guard try route.link(named: port.name)?.master != port.master else { throw error }
+            }
+        }
     }
 
     private mutating func makeTunnel(

@@ -6,7 +6,7 @@ import SwarmModel
 /// Applies a `LinkPlan` to this node's kernel.
 ///
 /// It compares and changes only what differs, so it also repairs changes by other programs. Only links named `swb-*` and `swv-*`
-/// are managed. Bridge ports added by the engine and entries learnt by the kernel stay.
+/// are managed. Bridge ports added by the engine get the hairpin mode, and entries learnt by the kernel stay.
 ///
 /// Netlink calls run on NIO's thread pool. Callers must not overlap them.
 public struct LinkTable: Sendable {
@@ -26,12 +26,10 @@ public struct LinkTable: Sendable {
     /// Removes all managed links.
     public func removeAll() async -> LinkOutcome { await apply(.empty) }
 
-    /// Returns the MTU of the link that has an address, or nil if this host does not have the address.
-    public func underlayMTU(of address: IPAddress) async throws(NetlinkError) -> Int? {
-        let result: Result<Int?, NetlinkError> = await onThread { [route] in
+    public func hasAddress(_ address: IPAddress) async throws(NetlinkError) -> Bool {
+        let result: Result<Bool, NetlinkError> = await onThread { [route] in
             Result { () throws(NetlinkError) in
-                let link = try route.addresses(ipv6: !address.isIPv4).first { $0.prefix.address == address }?.link
-                return try route.links().first { $0.index == link }?.mtu
+                try route.addresses(ipv6: !address.isIPv4).contains { $0.prefix.address == address }
             }
         }
         return try result.get()

@@ -1,9 +1,7 @@
 import IPAddresses
-import Logging
 import NIOCore
 import NameService
 import SwarmModel
-import Synchronization
 
 /// Serves DNS on this node's address in each overlay network.
 actor NameLayer: NetworkLayer {
@@ -15,8 +13,6 @@ actor NameLayer: NetworkLayer {
     private let server: NameServer
     private let path: String
     private let engineServers: @Sendable () -> [String]
-    private let logger: Logger?
-    private let hasLoggedKindness = Atomic(false)
     private var table: NameTable?
     private var own: Set<IPv4Address> = []
 
@@ -24,10 +20,9 @@ actor NameLayer: NetworkLayer {
     ///   - path: the file that lists the host's DNS servers.
     ///   - engineServers: returns those of the engine's option `dns`, which replace the host's.
     init(
-        nodeID: String, server: NameServer, path: String = "/etc/resolv.conf", logger: Logger? = nil,
+        nodeID: String, server: NameServer, path: String = "/etc/resolv.conf",
         engineServers: @escaping @Sendable () -> [String]
     ) {
-        self.logger = logger
         self.nodeID = nodeID
         self.server = server
         self.path = path
@@ -38,8 +33,7 @@ actor NameLayer: NetworkLayer {
     func apply(_ networks: NodeNetworks) async {
         own = Set(networks.networks.values.compactMap { IPv4Address(cidr: $0.address) })
         let listening = networks.networks.values.filter { !$0.isIngress }.compactMap { IPv4Address(cidr: $0.address) }
-        var table = NameTable(networks, nodeID: nodeID, upstreams: upstreams())
-        table.onKindness = { self.logKindness() }
+        let table = NameTable(networks, nodeID: nodeID, upstreams: upstreams())
         self.table = table
         server.use(table)
         await server.listen(on: Set(listening))
@@ -52,11 +46,6 @@ actor NameLayer: NetworkLayer {
     }
 
     func removeAll() async { await server.stop() }
-
-    /// Logs only the first answer, because a client may ask many times a second.
-    private nonisolated func logKindness() {
-        if !hasLoggedKindness.exchange(true, ordering: .relaxed) { logger?.notice("\(Kindness.nameWithoutTask)") }
-    }
 
     private func upstreams() -> [SocketAddress] {
         ResolverFile.servers(at: engineServers(), except: own).nonEmpty ?? ResolverFile.servers(path: path, except: own)

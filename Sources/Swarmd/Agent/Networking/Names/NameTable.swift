@@ -10,17 +10,11 @@ import SwarmModel
 ///
 /// A change of the networks creates a new table.
 public struct NameTable: NameSource {
-    /// Seconds. Short, because tasks come and go.
-    public static let timeToLive: UInt32 = 2
-    /// Docker's. A proxy that obeys it keeps the addresses of tasks that are gone.
-    private static let faithfulTimeToLive: UInt32 = 600
+    /// Docker's, in seconds. A proxy that obeys it keeps the addresses of tasks that are gone.
+    public static let timeToLive: UInt32 = 600
 
     /// DNS servers for other names, unless the task has its own.
     public var upstreams: [SocketAddress]
-    /// Called for each answer that relies on `Kindness.nameWithoutTask`.
-    var onKindness: @Sendable () -> Void = {}
-    private let isFaithful: Bool
-    private var timeToLive: UInt32 { isFaithful ? Self.faithfulTimeToLive : Self.timeToLive }
     private var zones: [NameZone] = []
     private var clients: [IPv4Address: Client] = [:]
 
@@ -37,7 +31,6 @@ public struct NameTable: NameSource {
     /// - Parameter upstreams: DNS servers for other names.
     public init(_ networks: NodeNetworks, nodeID: String, upstreams: [SocketAddress] = []) {
         self.upstreams = upstreams
-        isFaithful = networks.isFaithful == true
         var indices: [String: Int] = [:]
         // The order in which Docker searches the networks of a container.
         let ordered = networks.networks.values.sorted { $0.isInternal == $1.isInternal ? $0.name < $1.name : $1.isInternal }
@@ -106,12 +99,12 @@ public struct NameTable: NameSource {
         // An alias may be a public domain. Its other records, such as those for ACME and SPF, stay visible.
         guard Self.ownTypes.contains(question.type) else { return forward(client) }
         guard var addresses = client.links[key].flatMap({ find($0, client) }) ?? find(key, client) else { return forward(client) }
-        // The name of a service in `dnsrr` mode does not exist until it has a ready task.
+        // The name of a service does not exist until it has a ready task.
         if addresses.isEmpty { return .noSuchName }
         // The name exists. Without records of these types, clients use its IPv4 address.
         guard question.type == .a || question.type == .any else { return .records([]) }
         addresses.shuffle(using: &random)
-        return .records(addresses.map { Record(question.name, .a($0), timeToLive: timeToLive) })
+        return .records(addresses.map { Record(question.name, .a($0), timeToLive: Self.timeToLive) })
     }
 
     private static let ownTypes: [RecordType] = [.a, .aaaa, .mx, .any]
@@ -119,23 +112,18 @@ public struct NameTable: NameSource {
     private func forward(_ client: Client) -> NameAnswer { .forward(client.isInternal ? [] : client.upstreams ?? upstreams) }
 
     /// Returns the addresses from the first network that has ready ones, an empty array if the name exists without addresses, or nil.
-    ///
-    /// A service without ready tasks keeps its virtual address, unless another service has the same name or the swarm is faithful.
     private func find(_ key: String, _ client: Client) -> [IPv4Address]? {
-        var idle: [IPv4Address]?
+        var exists = false
         for isQualified in [false, true] {
             for index in client.zones {
                 guard let name = isQualified ? key.droppingSuffix(zones[index].key) : key,
                     let found = zones[index].addresses(of: name)
                 else { continue }
                 if !found.isEmpty { return found }
-                if idle?.isEmpty != false { idle = zones[index].virtualIP(of: name).map { [$0] } ?? [] }
+                exists = true
             }
         }
-        guard idle?.isEmpty == false else { return idle }
-        if isFaithful { return [] }
-        onKindness()
-        return idle
+        return exists ? [] : nil
     }
 
     /// Answers a reverse lookup. Addresses in the client's networks are never forwarded, even if unused.
@@ -145,7 +133,7 @@ public struct NameTable: NameSource {
         guard question.type == .ptr || question.type == .any,
             let name = DomainName("\(owner).\(zones[index].name)") ?? DomainName(owner)
         else { return .records([]) }
-        return .records([Record(question.name, .ptr(name), timeToLive: timeToLive)])
+        return .records([Record(question.name, .ptr(name), timeToLive: Self.timeToLive)])
     }
 }
 

@@ -113,12 +113,6 @@ struct NameZone: Sendable {
         return indices.isEmpty ? nil : indices.flatMap { services[Int($0)].ready }
     }
 
-    /// Returns the virtual address of the only service with a name, whether it has ready tasks or not.
-    func virtualIP(of key: String) -> IPv4Address? {
-        guard case .service(let index) = names[key] else { return nil }
-        return services[Int(index)].virtualIP
-    }
-
     private static let tasks = "tasks."
 
     private static func indices(of entry: Entry) -> [Int32] {

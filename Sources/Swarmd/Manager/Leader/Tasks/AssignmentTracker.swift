@@ -22,9 +22,7 @@ struct AssignmentTracker {
                     needed.formUnion(task.spec.references(to: kind).map { TaskData.Key(kind, $0.id) })
                 }
             }
-            // Applied here, because the swarm's default must not show as part of a service's spec.
-            task.spec.logDriver = task.spec.logDriver ?? state.cluster?.spec.taskDefaults?.logDriver.map(LogDriver.init)
-            if state.cluster?.isFaithful == true { task.spec.container?.keepFirstHostNames() }
+            task.spec.container?.keepFirstHostNames()
             // The node reported this status itself.
             task.status = tasks?[task.id]?.status ?? task.status
             task.updatedAt = tasks?[task.id]?.updatedAt ?? task.updatedAt

@@ -10,6 +10,4 @@ struct AttachmentRequest: Sendable {
     var address: IPv4Address?
     /// A revision of the store that contains the network.
     var revision: UInt64
-    /// False while a manager of a former release may lead, which would release the address with its first container.
-    var mayShareAddress = false
 }

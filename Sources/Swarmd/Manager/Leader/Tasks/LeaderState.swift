@@ -42,7 +42,6 @@ struct LeaderState {
         guard state.revision >= writtenRevision else { return }
         appliedRevision = state.revision
         orchestrator.history = Int(state.cluster?.spec.orchestration?.taskHistoryRetentionLimit ?? 5)
-        orchestrator.isFaithful = state.cluster?.isFaithful == true
         // A network or service that becomes unreadable stays as it was: its tasks run on, and keep their addresses.
         func isGone(_ key: String) -> Bool { state.unreadable[key] == nil }
         // Networks first, because nodes and services refer to them.
@@ -105,7 +104,7 @@ struct LeaderState {
             guard appliedRevision >= request.revision else { return nil }
             throw APIError.remote(.notFound, "network \(network) not found")
         }
-        return try orchestrator.attach(request.task, address: request.address, sharing: request.mayShareAddress, now: now)
+        return try orchestrator.attach(request.task, address: request.address, now: now)
     }
 
     /// Returns a failure instead of an attachment that was rejected, because the store refuses it.
@@ -142,12 +141,6 @@ struct LeaderState {
         let reports = reported.subtracting(changed).sorted().compactMap { tasks[$0].map(Change.update) }
         reported = []
         return reports + decisions
-    }
-
-    /// Returns the kindnesses that decisions have relied on since the last call.
-    mutating func takeKindnesses() -> Set<Kindness> {
-        defer { orchestrator.kindnesses = [] }
-        return orchestrator.kindnesses
     }
 
     /// Records the versions that a transaction has written.

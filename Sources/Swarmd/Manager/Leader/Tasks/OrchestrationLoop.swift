@@ -160,7 +160,6 @@ final class OrchestrationLoop: Sendable {
             unanswered += input.requests
             let answers = unanswered.map { request in Result { try handle(request, &leader) } }
             try await write(leader.changes(now: now()), &leader)
-            for kindness in leader.takeKindnesses() { logger.notice("\(kindness)") }
             unwritten = []
             unanswered = answer(unanswered, answers.map(leader.refusingRejected))
             alarm?.cancel()

@@ -87,6 +87,8 @@ public struct BridgePort: Sendable, Equatable {
     public var floodsUnknown: Bool
     public var floodsMulticast: Bool
     public var floodsBroadcast: Bool
+    /// The hairpin mode: a frame may leave by the port that it came from.
+    public var reflects = false
 
     /// The kernel's defaults.
     public static let usual = BridgePort(
@@ -190,7 +192,8 @@ extension BridgePort {
             learns: attributes.flag(IFLA_BRPORT_LEARNING) ?? BridgePort.usual.learns,
             floodsUnknown: attributes.flag(IFLA_BRPORT_UNICAST_FLOOD) ?? BridgePort.usual.floodsUnknown,
             floodsMulticast: attributes.flag(IFLA_BRPORT_MCAST_FLOOD) ?? BridgePort.usual.floodsMulticast,
-            floodsBroadcast: attributes.flag(IFLA_BRPORT_BCAST_FLOOD) ?? BridgePort.usual.floodsBroadcast)
+            floodsBroadcast: attributes.flag(IFLA_BRPORT_BCAST_FLOOD) ?? BridgePort.usual.floodsBroadcast,
+            reflects: attributes.flag(IFLA_BRPORT_MODE) ?? BridgePort.usual.reflects)
     }
 
     func write(_ list: inout AttributeList) {
@@ -199,5 +202,6 @@ extension BridgePort {
         list.add(IFLA_BRPORT_UNICAST_FLOOD, flag: floodsUnknown)
         list.add(IFLA_BRPORT_MCAST_FLOOD, flag: floodsMulticast)
         list.add(IFLA_BRPORT_BCAST_FLOOD, flag: floodsBroadcast)
+        list.add(IFLA_BRPORT_MODE, flag: reflects)
     }
 }

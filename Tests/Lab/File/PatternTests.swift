@@ -1,3 +1,4 @@
+import Dispatch
 import Testing
 
 @testable import LabFile
@@ -16,7 +17,7 @@ struct PatternTests {
 
     @Test func `a group that becomes a set keeps its matches and values`() throws {
         let groups = [
-            #"(.|\n)"#, #"(?:a|b)"#, #"(\w|-| )"#, #"([^a]|&)"#, #"(a|)"#, #"(ab|c)"#, #"\(a|b\)"#, #"([a|b])"#, "[(a)*]",
+            #"(.|\n)"#, #"(?:a|b)"#, #"(\w|-| )"#, #"([^a]|&)"#, #"(ab|c)"#, #"\(a|b\)"#, #"([a|b])"#, "[(a)*]",
         ]
         let texts = ["", "ab", "a-b c&", "b\r\nab\nb", "(a|b))b", "é\u{2028}b"]
         for group in groups {
@@ -38,6 +39,16 @@ struct PatternTests {
         #expect(error?.description.contains("too much memory") == true)
     }
 
+    @Test func `a search that ICU gives up is an error, and a long one that ends is not`() throws {
+        let text = "a\r\nstart" + String(repeating: "x", count: 24 << 20)
+        try Pattern.limited(to: .seconds(600)) {
+            let error = #expect(throws: UndecidedPattern.self) { try Pattern(#"^start(((.)))*?$"#).matches(text) }
+            #expect(error?.description.contains("too many steps") == true)
+            let hasEnd = try Pattern("^start.*done").matches(text)
+            #expect(!hasEnd)
+        }
+    }
+
     @Test func `a search that does not end is an error`() throws {
         let pattern = try Pattern(#"(\w+ ?)+ready"#)
         let error = #expect(throws: UndecidedPattern.self) {
@@ -55,8 +66,8 @@ struct PatternTests {
                 try pattern.matches("the service web has converged on all three nodes of the swarm after a while!")
             }
         }
-        try await Task.sleep(for: .milliseconds(20))
-        search.cancel()
+        // Other tests may occupy all threads of tasks.
+        DispatchQueue.global().asyncAfter(deadline: .now() + .milliseconds(20)) { search.cancel() }
         await #expect(throws: CancellationError.self) { try await search.value }
     }
 

@@ -83,6 +83,8 @@ public struct UndecidedPattern: Error, CustomStringConvertible {
         switch limit {
         case .time:
             "the search for /\(pattern)/ did not end in time: avoid a repetition within a repetition, such as (\\w+ ?)+"
+        case .steps:
+            "the search for /\(pattern)/ needs too many steps: repeat a set instead of a group, and avoid a repetition within a repetition"
         case .memory:
             "the search for /\(pattern)/ needs too much memory: repeat a set instead of a group, such as [\\s\\S]* for (.*\\n)*"
         }

@@ -56,7 +56,8 @@ steps:
         ![Two of three managers are a majority. One of three is not](diagrams/recovery.svg)
 
         Docker keeps that state in `/var/lib/docker/swarm`. On `manager-3`,
-        stop the unit `docker`, so that the files hold still. Pack the folder into `swarm.tgz` in your home, and start the unit again.
+        stop the unit `docker`, so that the files hold still, and `docker.socket`, through which any client would start it again. Pack the
+        folder into `swarm.tgz` in your home, and start `docker` again.
       fr: |
         # Une copie de tout
         Chaque manager a tout l'état du swarm : services, secrets, clés. Trois managers continuent quand il en manque un.
@@ -64,12 +65,12 @@ steps:
         ![Deux managers sur trois forment une majorité. Un sur trois, non](diagrams/recovery.svg)
 
         Docker garde cet état dans `/var/lib/docker/swarm`. Sur `manager-3`,
-        arrêtez l'unité `docker`, pour que les fichiers ne bougent plus. Archivez le dossier sous le nom `swarm.tgz` dans votre
-        dossier personnel, et redémarrez l'unité.
+        arrêtez l'unité `docker`, pour que les fichiers ne bougent plus, et `docker.socket`, par laquelle tout client la relancerait.
+        Archivez le dossier sous le nom `swarm.tgz` dans votre dossier personnel, et redémarrez `docker`.
     hint: "`sudo systemctl stop …`, `sudo tar czf swarm.tgz …`, `sudo systemctl start …`"
     on: manager-3
     run: |-
-      sudo systemctl stop docker
+      sudo systemctl stop docker.socket docker
       sudo tar czf swarm.tgz /var/lib/docker/swarm
       sudo systemctl start docker
     check:
@@ -87,7 +88,7 @@ steps:
           en: The unit `docker` was running while the files were packed, so they may not fit together.
           fr: L'unité `docker` tournait pendant l'archivage, les fichiers risquent donc d'être incohérents.
     alternatives:
-      - run: sudo systemctl stop docker && sudo tar -C /var/lib/docker -czf swarm.tgz swarm && sudo systemctl start docker
+      - run: sudo systemctl stop docker.socket docker && sudo tar -C /var/lib/docker -czf swarm.tgz swarm && sudo systemctl start docker
     afterRestart: {on: manager-3, run: sudo tar tf swarm.tgz}
     mistakes:
       - {run: "sudo tar czf swarm.tgz /var/lib/docker/swarm; sudo systemctl restart docker", says: was running, undo: sudo rm swarm.tgz}
@@ -227,7 +228,7 @@ steps:
     run: |
       curl --silent --fail --max-time 5 --retry 60 --retry-delay 1 --retry-all-errors --output /dev/null ${machine.manager-1.ip}:8080
       docker service inspect --format '{{.ID}}' shop
-      sudo systemctl stop docker
+      sudo systemctl stop docker.socket docker
       sudo tar czf last-night.tgz /var/lib/docker/swarm
       sudo systemctl start docker
     capture: {shop: '^(\S+)'}
@@ -240,21 +241,21 @@ steps:
         # Back to last night
         A colleague has removed `shop`, and nobody remembers its options. No number of managers helps against that, but a backup does.
 
-        `last-night.tgz` on `manager-1` was made as you made yours. Put its files in the place of `/var/lib/docker/swarm`, while `docker` is
-        stopped.
+        `last-night.tgz` on `manager-1` was made as you made yours. Put its files in the place of `/var/lib/docker/swarm`, while `docker` and
+        `docker.socket` are stopped.
       fr: |
         # Retour à la nuit dernière
         Un collègue a supprimé `shop`, et personne ne se souvient de ses options. Multiplier les managers n'y change rien : il faut une
         sauvegarde.
 
         `last-night.tgz`, sur `manager-1`, a été fait comme le vôtre. Mettez ses fichiers à la place de `/var/lib/docker/swarm`, pendant que
-        `docker` est arrêté.
+        `docker` et `docker.socket` sont arrêtés.
     hint:
       en: ["Remove the folder first: old and new files must not mix.", "`tar` has saved the paths without their first `/`. Unpack with `-C /`."]
       fr: ["Supprimez d'abord le dossier : anciens et nouveaux fichiers ne doivent pas se mêler.", "`tar` a enregistré les chemins sans leur premier `/`. Extrayez avec `-C /`."]
     on: manager-1
     run: |-
-      sudo systemctl stop docker
+      sudo systemctl stop docker.socket docker
       sudo rm -r /var/lib/docker/swarm
       sudo tar xzf last-night.tgz -C /
       sudo systemctl start docker
@@ -269,7 +270,7 @@ steps:
       - *open
     alternatives:
       - run: |-
-          sudo systemctl stop docker
+          sudo systemctl stop docker.socket docker
           sudo mv /var/lib/docker/swarm /var/lib/docker/swarm.old
           sudo tar -C / -xzf last-night.tgz
           sudo systemctl start docker

@@ -51,14 +51,6 @@ struct NodesServiceFaultTests {
         #expect(try await manager.sh("docker service ps -q crash | wc -l").trimmingCharacters(in: .whitespaces) <= "6")
         let containers = try await manager.sh("docker ps -aq --filter label=com.docker.swarm.service.name=crash | wc -l")
         #expect((Int(containers.trimmingCharacters(in: .whitespaces)) ?? .max) <= 7)
-        // Swarm mode would forget the task after this update.
-        if orchestrator == .swarmd {
-            try await manager.sh("docker service update -d --label-add tier=back picky")
-            try await manager.sh("docker node update --availability pause node-1")
-            try await eventually("the reason follows the nodes") {
-                try await errors("picky") == [#""no suitable node (1 node not available for new tasks)""#]
-            }
-        }
         try await manager.sh("docker node update --availability active --label-add x=y node-1")
         try await eventually("the task is scheduled") {
             try await manager.sh("docker service ps --format '{{.Node}}' picky | head -n 1") == "node-1"

@@ -68,6 +68,14 @@ def test_a_lab_goes_to_a_host_and_looks_as_if_it_were_here(tmp_path: Path) -> No
     assert "root@big1" not in lab("ls")
 
 
+def test_a_stack_on_a_host_gets_the_variables_of_the_laptop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("GREETING", "it's $HOME")
+    (tmp_path / ".env").write_text("GREETING=from the file")
+    (tmp_path / "compose.yaml").write_text("{name: s, services: {web: {image: whoami, environment: [GREETING]}}}")
+    (tmp_path / "lab.yaml").write_text("{name: v, managers: 1, steps: [{deploy: compose.yaml}]}")
+    assert "GREETING=it's $HOME" in lab("run", "--host", "root@big1", "--", "docker", "service", "inspect", "s_web", folder=tmp_path)
+
+
 def test_a_command_runs_on_the_host_with_the_files_of_the_laptop(tmp_path: Path) -> None:
     (tmp_path / "lab.yaml").write_text("{name: y, managers: 1}")
     (tmp_path / "test.sh").write_text("lab reset; docker node ls; exit 5")
@@ -134,12 +142,12 @@ def test_a_class_gets_the_trainers_address_and_registry(tmp_path: Path, monkeypa
     assert "https://10.78.0.11:8443" in (tmp_path / "x-keys.html").read_text()
     (stored,) = Path(os.environ["MACHINE_STORAGE_PATH"]).glob("**/x*.html")
     assert stored.read_text() == (tmp_path / "x-keys.html").read_text()
-    lab("class", "down", "x")
+    lab("class", "down", "x", folder=tmp_path)
 
     on_host("big1", f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=x -addext {NAMES} -keyout {tmp_path}/key -out {tmp_path}/pem")
     certificate = ("--certificate", f"{tmp_path}/pem", "--certificate-key", f"{tmp_path}/key")
     assert "can begin at https://lab.example.test:8443" in lab(*begin, *certificate, folder=tmp_path)
-    lab("class", "down", "x")
+    lab("class", "down", "x", folder=tmp_path)
 
 
 def test_students_go_on_after_their_host_has_failed(tmp_path: Path) -> None:
@@ -186,7 +194,7 @@ def test_students_go_on_after_their_host_has_failed(tmp_path: Path) -> None:
         assert time.monotonic() < deadline, "big2 keeps the lab of a student who has moved"
         lab("class", "ls")
         time.sleep(2)
-    assert "has ended" in lab("class", "down", "lesson")
+    assert "has ended" in lab("class", "down", "lesson", folder=tmp_path)
     assert "lesson" not in lab("--host", "root@big1", "ls")
     assert on_host("big1", "find $MACHINE_STORAGE_PATH/instances -path '*/lesson-0*'") == ""
 

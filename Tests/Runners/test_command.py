@@ -128,7 +128,9 @@ def test_the_first_line_says_whose_times_a_test_measures(setting: str, subject: 
     monkeypatch.setenv("LAB_TEST_ORCHESTRATOR", setting)
     Path("compose.yaml").write_text("services: {idle: {image: busybox, command: sleep 600}}")
     Path("cluster.yaml").write_text("{name: first, managers: 1}")
-    Path("test_first.py").write_text(f"def test_it(swarm):\n    swarm['manager-1'].{'fail' if setting == 'engine' else 'succeed'}('pgrep -x swarmd')\n")
+    Path("test_first.py").write_text(
+        f"def test_it(swarm):\n    swarm['manager-1'].{'fail' if setting == 'engine' else 'succeed'}('pgrep -x swarmd')\n"
+    )
     assert sh("lab try compose.yaml --workers 0").startswith(f"Times are those of {subject}")
     pytest_run = f"{sys.executable} -m pytest -q -p pytest_swarmlab.plugin --swarmlab cluster.yaml --swarmlab-spares 0"
     assert sh(pytest_run).startswith(f"swarmlab: times are those of {subject}")

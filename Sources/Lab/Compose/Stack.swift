@@ -28,7 +28,7 @@ public struct Stack: Sendable {
     /// The paths on this computer of those ``attachments`` that are files.
     private var attachmentPaths: [String: String] = [:]
 
-    /// Those that stand for external secrets and configs.
+    /// The attachments that stand for external secrets and configs.
     private var suppliedFiles: Set<String> = []
 
     /// The major version of the `docker` client that deploys the stack.
@@ -56,7 +56,7 @@ public struct Stack: Sendable {
         package let texts: [String]
         /// The variables of the shell to which they refer.
         package let variables: [String: String]
-        /// Those that only `.env` has, which that command does not read.
+        /// The variables that only `.env` has, which that command does not read.
         let variablesOfFile: [String]
         /// The reasons for a refusal.
         package var obstacles: [String] = []

@@ -13,7 +13,7 @@ struct GatewayService: Sendable {
     let logger: Logger
     let limits: GatewayLimits
     let now: @Sendable () -> Timestamp
-    var activation: EngineActivation?
+    let activation: EngineActivation?
     let taskCache = TaskJSONCache()
 
     /// Starts a stopped engine for a client, if its socket unit does that.
@@ -63,7 +63,8 @@ struct ClientSession {
                 continue
             }
             let route = target.map { Route(method: request.method, target: $0) } ?? .engine
-            if !route.isEngineChange { await service.startEngine() }
+            // With Docker, only the unix socket outlasts the engine.
+            if accepted.credentials == nil, !route.isEngineChange { await service.startEngine() }
             switch route {
             case .swarm(.logs(let collection, let name)):
                 guard let target, try await sendLogs(of: collection, name, request, target) else { return }

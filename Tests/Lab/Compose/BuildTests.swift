@@ -4,7 +4,7 @@ import Testing
 
 @testable import LabCompose
 
-/// What keeps a stack from running anything but its own build, with its own variables.
+/// A stack runs its own build, with its own variables.
 struct BuildTests {
     @Test func `a service with an image and a build is built under that name`() throws {
         let folder = try ComposeFolder(

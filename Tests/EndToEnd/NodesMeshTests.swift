@@ -203,12 +203,12 @@ struct NodesMeshTests {
         try await manager.sh("docker service create -q --name web --mode global -p 8080:80 whoami")
         try await cluster.running(3, of: "web")
         let containers = try await cluster.containers(of: "web")
-        let entry: Set = ["10.77.0.1", "10.0.0"]
+        let entry: Set = ["10.0.0"]
         let client: Set = ["10.77.0.1"]
         for keeps in [false, true, false, true] {
             try await manager.sh("docker service update -q --label-\(keeps ? "add \(label)=keep" : "rm \(label)") web")
             for host in cluster.hosts {
-                try await eventually("through \(host.name) \(keeps ? "all see the client" : "others see the node")") {
+                try await eventually("through \(host.name) \(keeps ? "all see the client" : "all see the node")") {
                     let seen = try await Host.outside(
                         "for i in 1 2 3; do curl -sfm 3 http://\(host.address):8080/ || exit 1; done")
                     return seen.names.count == 3 && seen.clients == (keeps ? client : entry)

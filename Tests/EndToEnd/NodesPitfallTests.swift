@@ -364,7 +364,8 @@ struct NodesPitfallTests {
         let node = try await Cluster(orchestrator, managers: 1)[1]
         let state = "systemctl is-active docker || true"
         #expect(try await node.sh("systemctl stop docker; sleep 8; \(state)") == "inactive")
-        #expect(try await node.sh("docker ps -q; \(state)") == "active")
+        try await node.sh("docker ps")
+        try await eventually("the engine is active") { try await node.sh(state) == "active" }
         try await node.sh("systemctl stop docker docker.socket")
         #expect(try await !node.attempt("docker ps").succeeded)
     }

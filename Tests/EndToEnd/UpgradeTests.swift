@@ -39,7 +39,7 @@ struct UpgradeTests {
         try await manager.sh("docker swarm init")
         let command = "docker swarm join --token \(try await cluster.token(role)) \(manager.address):2377"
         let join = try await other.attempt(command)
-        #expect(join.errorText.contains("machine upgrade"), "\(join.errorText)")
+        #expect(join.errorText.contains(isNewer ? "upgrade the managers" : "machine upgrade"), "\(join.errorText)")
         try await (isNewer ? manager : other).upgradeSwarmd()
         try await eventually("the node joins") { try await other.attempt(command).succeeded }
     }

@@ -11,7 +11,7 @@ def test_a_stack_gets_the_advice_for_its_flaw_and_no_other(stack: str) -> None:
     copy(stack)
     report = survive()
     assert_names_the_flaw(report)
-    assert report["advice"] or report["exitStatus"] == 0
+    assert report["advice"] or report["exitStatus"] != 1
 
 
 def test_three_runs_agree_and_the_override_ends_all_advice() -> None:

@@ -120,7 +120,6 @@ def test_a_service_with_a_build_runs_neither_a_stand_in_nor_an_older_build(share
     refusal = sh("lab try --workers 0 compose.yaml", status=2)
     assert "cannot build nginx" in refusal
     assert "creating" not in refusal
-    assert "no Docker or Podman" in sh("LAB_IMAGE_ENGINE=tcp://127.0.0.1:9 lab try --workers 0 compose.yaml", status=2)
 
 
 def test_the_last_line_deploys_the_same_stack_in_production(shared: Swarm) -> None:

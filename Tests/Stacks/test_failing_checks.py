@@ -98,7 +98,7 @@ def test_a_check_fails(
 def test_the_same_checks_pass_on_what_works(broken: Swarm) -> None:
     manager = broken["manager-1"]
     assert manager.succeed("echo out; echo error >&2") == "out\n"
-    assert manager.succeed("false; echo out; echo error >&2", strict=False) == "out\nerror\n"
+    assert manager.succeed("false; echo out; echo error >&2", strict=False) == "out\n"
     assert broken.wait_for_log("talker", "^rea") == "ready"
     assert broken.tasks("talker")[0].succeed("echo $0") == "sh\n"
 

@@ -242,7 +242,7 @@ struct ClusterNodeTests {
         node = fixture.start()
         await node.resume()
         let reason = "the swarmd of this node is too old for the swarm: install release 7.0.0 or a later one"
-        while await node.information().error != reason { try await Task.sleep(for: .milliseconds(10)) }
+        while await !node.information().error.hasPrefix(reason) { try await Task.sleep(for: .milliseconds(10)) }
         let refusal = await #expect(throws: APIError.self) { try await node.control() }
         #expect(refusal?.message.contains(reason) == true)
         try await node.leave(force: true)

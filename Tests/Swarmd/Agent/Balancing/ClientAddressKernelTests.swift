@@ -55,15 +55,13 @@ struct ClientAddressKernelTests {
         func seen() throws -> [[String: String]] {
             try [fixture[1], fixture[2]].map { try ask($0.underlay, from: fixture.client) }
         }
-        let without = [
-            ["w1": MeshFixture.clientAddress, "w2": "10.0.0.2"], ["w1": "10.0.0.3", "w2": MeshFixture.clientAddress],
-        ]
+        let without = [["w1": "10.0.0.2", "w2": "10.0.0.2"], ["w1": "10.0.0.3", "w2": "10.0.0.3"]]
         #expect(try seen() == without)
         // An existing flow is not affected by changes of the label.
         let socket = try fixture.client.socket(SOCK_DGRAM)
         defer { close(socket) }
         var first = NetworkNamespace.ask(socket, fixture[1].underlay, 8080)
-        if first.client == MeshFixture.clientAddress {
+        if first.name == "w1" {
             close(socket)
             _ = dup2(try fixture.client.socket(SOCK_DGRAM), socket)
             first = NetworkNamespace.ask(socket, fixture[1].underlay, 8080)

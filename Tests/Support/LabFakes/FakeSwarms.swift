@@ -6,7 +6,7 @@ import Synchronization
 
 /// The swarms of a ``FakeFleet``, in memory.
 package final class FakeSwarms: Sendable {
-    package struct Cluster {
+    package struct Cluster: Sendable {
         package var nodes: [SwarmNode] = []
         package var spec: SwarmSpec?
     }

@@ -74,7 +74,8 @@ struct SwarmFormation: Sendable {
         }
         try await joinedWorkers
         changes += workers.map { "\($0.machine.name) joined as worker" }
-        changes += try await waitUntilComplete(leader)
+        let replaced = nodes.filter { node in outside.contains { $0.machine.name == node.hostname } }
+        changes += try await waitUntilComplete(leader, replacing: Set(replaced.map(\.id)))
         if !outside.isEmpty { await removeNamelessNodes(since: nodes, leader) }
         return changes
     }
@@ -267,19 +268,22 @@ struct SwarmFormation: Sendable {
     // MARK: Node settings and readiness
 
     /// Updates nodes and removes stale ones until every machine is a ready node with the right role.
-    private func waitUntilComplete(_ leader: Member) async throws -> [String] {
+    ///
+    /// - Parameter replaced: the IDs of the former nodes of machines that have joined again. The swarm may not have missed them yet.
+    private func waitUntilComplete(_ leader: Member, replacing replaced: Set<String>) async throws -> [String] {
         var changes: [String] = []
         let deadline = SuspendingClock.now + timeout
         var announced = ""
         var pauses = Pauses(limit: pause)
         while true {
-            let nodes: [SwarmNode]
+            var nodes: [SwarmNode]
             do { nodes = try await leader.control.nodes() } catch let error as EngineUnreachable {
                 // A busy manager may answer the next request.
                 guard SuspendingClock.now < deadline else { throw error }
                 try await pauses.wait()
                 continue
             }
+            for index in nodes.indices where replaced.contains(nodes[index].id) { nodes[index].status.state = "down" }
             changes += try await updateNodes(nodes, leader)
             let problems = lab.topology.members.compactMap { problem(with: $0, nodes) }
             guard !problems.isEmpty else { return changes }

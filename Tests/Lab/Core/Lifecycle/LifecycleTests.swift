@@ -95,6 +95,17 @@ import Testing
         #expect(fixture.fleet.names == ["m1", "w1", "w2"])
     }
 
+    @Test func `up removes the former node of a machine before the swarm has missed it`() async throws {
+        let fixture = LabFixture()
+        defer { fixture.end() }
+        _ = try await fixture.up(three)
+        let before = fixture.fleet.swarms.state.withLock(\.clusters)
+        try await fixture.fleet.remove("w1")
+        fixture.fleet.swarms.state.withLock { $0.clusters = before }
+        _ = try await fixture.up(three)
+        #expect(try await fixture.nodes(from: "m1").map(\.hostname).sorted() == ["m1", "w1", "w2"])
+    }
+
     @Test func `up starts a stopped machine`() async throws {
         let fixture = LabFixture()
         defer { fixture.end() }

@@ -24,7 +24,8 @@ struct SecretFileTests {
                     secretName: "password")
             ]
             $0.configs = [
-                ConfigReference(file: FileTarget(name: "/etc/site.conf"), configID: config.id, configName: "site")
+                ConfigReference(
+                    file: FileTarget(name: "/etc/site.conf", uid: "0", gid: "0"), configID: config.id, configName: "site")
             ]
         }
     }

@@ -102,7 +102,9 @@ struct WorkerTests {
                 .secret, id: "s", now: Timestamp(nanoseconds: 0), name: "s", labels: [:], data: "eA==")
             let tasks = "abcdefghij".map { id in
                 TaskRecord.sample(id) {
-                    $0.secrets = [SecretReference(file: FileTarget(name: "s"), secretID: "s", secretName: "s")]
+                    $0.secrets = [
+                        SecretReference(file: FileTarget(name: "s", uid: "0", gid: "0"), secretID: "s", secretName: "s")
+                    ]
                 }
             }
             await fixture.assign(tasks[0], data: [secret], complete: true)

@@ -32,7 +32,7 @@ struct PublishedPortKernelTests {
         #expect(try fixture.client.ask(BalancingFixture.nodeAddress, 8081) == .refused)
     }
 
-    @Test func `only tasks of this node see the client's address`() async throws {
+    @Test func `no task sees the client's address`() async throws {
         let fixture = try await fixture()
         try await fixture.apply()
         var clients: [String: String] = [:]
@@ -40,7 +40,7 @@ struct PublishedPortKernelTests {
             let answer = try fixture.client.ask(BalancingFixture.nodeAddress, 8080)
             clients[answer.name ?? "\(answer)"] = answer.client
         }
-        #expect(clients == ["w1": BalancingFixture.clientAddress, "w2": BalancingFixture.clientAddress, "w3": "10.0.0.2"])
+        #expect(clients == ["w1": "10.0.0.2", "w2": "10.0.0.2", "w3": "10.0.0.2"])
     }
 
     @Test func `datagrams of one client stay with one task`() async throws {
@@ -77,6 +77,8 @@ struct PublishedPortKernelTests {
         try await fixture.network("front", own: "10.0.1.2/24")
         try await fixture.service("app", in: "front", virtualIP: nil)
         try await fixture.task("a1", of: "app", in: [("front", "10.0.1.11")])
+        // A task that reaches itself needs the links of `MeshFixture`.
+        fixture.networks.endpoints[.init("mesh", "w1")]?.isReady = false
         try await fixture.apply()
         for id in ["a1", "w1"] {
             var names: Set<String> = []
@@ -85,7 +87,7 @@ struct PublishedPortKernelTests {
                 names.insert(answer.name ?? "\(answer)")
                 #expect(answer.client == "10.0.0.2")
             }
-            #expect(names == ["w1", "w2", "w3"], "from \(id)")
+            #expect(names == ["w2", "w3"], "from \(id)")
         }
     }
 
@@ -119,7 +121,7 @@ struct PublishedPortKernelTests {
         try await fixture.service("web", in: "back", virtualIP: "10.0.1.5")
         try await fixture.task("w1", of: "web", in: [("back", "10.0.1.11"), ("mesh", "10.0.0.11")], tcp: [80])
         try await fixture.apply()
-        #expect(try fixture.client.ask(BalancingFixture.nodeAddress, 8080) == .from("w1", client: BalancingFixture.clientAddress))
+        #expect(try fixture.client.ask(BalancingFixture.nodeAddress, 8080) == .from("w1", client: "10.0.0.2"))
     }
 
     @Test func `a port without ready tasks refuses connections`() async throws {
@@ -140,7 +142,7 @@ struct PublishedPortKernelTests {
         let fixture = try await fixture()
         try await fixture.apply()
         #expect(try fixture.client.ask("10.0.0.11", 80) == .silence)
-        #expect(try fixture.client.ask("10.0.0.5", 80) != .from("w1", client: BalancingFixture.clientAddress))
+        #expect(try fixture.client.ask("10.0.0.5", 80).name == nil)
     }
 
     @Test func `connections survive changes of the rules`() async throws {

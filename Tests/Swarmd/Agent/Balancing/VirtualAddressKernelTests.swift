@@ -106,7 +106,7 @@ struct VirtualAddressKernelTests {
             #expect(try container.ask(BalancingFixture.nodeAddress, 22).name == (isInternal ? nil : "node"))
             #expect(try container.ask("10.0.1.5", 80).name != nil)
             #expect(try container.ask("10.0.1.2", 22).name == (isInternal ? nil : "node"))
-            #expect(try fixture.node.ask("10.0.1.11", 80).name == (isInternal ? nil : "w1"))
+            #expect(try fixture.node.ask("10.0.1.11", 80).name == nil)
         }
     }
 

@@ -87,8 +87,8 @@ public struct ClassHost: Sendable {
     {
         guard let connection else { return lab.path }
         let remote = try await RemoteLab(connection, folder: lab.deletingLastPathComponent(), environment: [:], warn: warn)
-        let named = NamedFiles(of: try TopologyReader.read(file: lab).topology, file: lab).all
-        return try await remote.path(of: lab, needing: named + further)
+        let named = NamedFiles(of: try TopologyReader.read(file: lab).topology, file: lab)
+        return try await remote.path(of: lab, needing: named.all + further, contexts: named.contexts)
     }
 
     /// Tells the host what to do, and starts `lab class serve` if it does not run.

@@ -30,6 +30,12 @@ struct StudentFleet: Fleet {
         }
     }
 
+    func stream(_ command: String, on name: String, timeout: Duration, output: @escaping OutputHandler) async throws -> Int32 {
+        try await OutputLimit(bytes: limit).run(output) {
+            CommandResult(status: try await fleet.stream(command, on: name, timeout: timeout, output: $0))
+        }.status
+    }
+
     func create(_ request: CreateRequest, log: @escaping @Sendable (String) -> Void) async throws {
         // The lab file may have changed since the class began.
         guard request.folders.isEmpty else { throw LabError("the machines of students cannot have \"folders\"") }

@@ -5,12 +5,14 @@ import LabFile
 package struct ServiceBuild: Sendable {
     /// The options, and the context as the last argument.
     package private(set) var arguments: [String] = []
-    /// The values of secrets. The command line only names them, because other users can read it.
+    /// The values of secrets and of `args`. The command line only names them, because other users can read it.
     package private(set) var environment: [String: String] = [:]
     /// The text of a Dockerfile for standard input.
     package let dockerfile: String?
-    /// The files and folders of this computer that the build reads.
-    package private(set) var sources: [URL] = []
+    /// The folders of this computer that the build reads.
+    package private(set) var contexts: [BuildContext] = []
+    /// The files of its secrets.
+    package private(set) var secretFiles: [URL] = []
 
     /// The keys whose values follow an option as they are. The others that are missing here do not change the image.
     private static let options = [
@@ -24,8 +26,8 @@ package struct ServiceBuild: Sendable {
     ///   - secrets: those of the project.
     /// - Throws: ``LabError`` if only Compose can do the build.
     init(_ build: ComposeValue, of service: String, variables: [String: String], secrets: ComposeValue?) throws {
-        let contexts = Self.words(build["additional_contexts"])
-        let needsService = contexts.contains { $0.contains("=service:") }
+        let further = Self.words(build["additional_contexts"])
+        let needsService = further.contains { $0.contains("=service:") }
         let special = ["entitlements", "isolation", "privileged", "ulimits"].first { build[$0]?.isFalse == false }
         if let key = special ?? (needsService ? "additional_contexts" : nil) {
             throw LabError(
@@ -41,20 +43,32 @@ package struct ServiceBuild: Sendable {
         }
         for (name, value) in build["args"]?.entries ?? [] {
             guard let text = value.string ?? variables[name] else { continue }
-            arguments.append("--build-arg=\(name)=\(text)")
+            if Self.changesClient(name) {
+                arguments.append("--build-arg=\(name)=\(text)")
+            } else {
+                arguments.append("--build-arg=\(name)")
+                environment[name] = text
+            }
         }
         for reference in build["secrets"]?.items ?? [] { try add(secret: reference, from: secrets, of: service) }
         let context = build["context"]?.string ?? "."
         let folder = context.hasPrefix("/") ? URL(filePath: context) : nil
+        let file = build["dockerfile"]?.string
         if dockerfile != nil {
             arguments.append("--file=-")
-        } else if let file = build["dockerfile"]?.string {
+        } else if let file {
             arguments.append("--file=\(folder?.resolving(file).path ?? file)")
-            sources += [folder?.resolving(file)].compactMap(\.self)
         }
         arguments += ["--", context]
-        sources += [folder].compactMap(\.self)
-        sources += contexts.compactMap { $0.firstMatch(of: #/=(/.*)/#).map { URL(filePath: String($0.1)) } }
+        if let folder { contexts.append(BuildContext(folder, dockerfile: folder.resolving(file ?? "Dockerfile"))) }
+        contexts += further.compactMap { $0.firstMatch(of: #/=(/.*)/#).map { BuildContext(URL(filePath: String($0.1))) } }
+    }
+
+    /// Returns true for a name that may not become a variable of `docker` or `podman`, because it would tell them what to do.
+    private static func changesClient(_ name: String) -> Bool {
+        let families = #/(?i)(DOCKER|BUILDX|BUILDKIT|BUILDAH|CONTAINERS?|PODMAN|REGISTRY|STORAGE|LD|XDG|SSH|SSL|GIT|OTEL|LAB)_.*/#
+        let singles = #/(?i)PATH|HOME|TMPDIR|GODEBUG|GCONV_PATH|BASH_ENV|ENV|(HTTPS?|ALL|NO)_PROXY/#
+        return [name.wholeMatch(of: families)?.0, name.wholeMatch(of: singles)?.0].contains { $0 != nil } || name.contains("=")
     }
 
     private mutating func add(secret reference: ComposeValue, from secrets: ComposeValue?, of service: String) throws {
@@ -62,9 +76,9 @@ package struct ServiceBuild: Sendable {
         let id = reference["target"]?.string ?? name
         if let file = secrets?[name, "file"]?.string {
             arguments.append("--secret=id=\(id),src=\(file)")
-            sources.append(URL(filePath: file))
+            secretFiles.append(URL(filePath: file))
         } else if let content = secrets?[name, "content"]?.string {
-            let variable = "LAB_BUILD_SECRET_\(environment.count)"
+            let variable = "LAB_BUILD_SECRET_\(arguments.count { $0.hasPrefix("--secret=") })"
             environment[variable] = content
             arguments.append("--secret=id=\(id),env=\(variable)")
         } else {

@@ -80,7 +80,7 @@ public struct Stack: Sendable {
         let words = project.name.prefix(40).split { $0 == "_" || $0 == "-" }
         self.name = name ?? (words.isEmpty ? "stack" : words.joined(separator: "-"))
         let texts = try files.map(ComposeFile.text)
-        let used = Set(texts.flatMap { $0.matches(of: #/\$\{?([A-Za-z_][A-Za-z0-9_]*)/#).map { String($0.1) } })
+        let used = Self.variables(in: texts)
         original = Original(
             files: files, texts: texts, variables: environment.filter { used.contains($0.key) },
             variablesOfFile: used.filter { environment[$0] == nil && project.variables[$0] != nil }.sorted())
@@ -167,6 +167,11 @@ public struct Stack: Sendable {
 
     /// Returns the definition of a named volume.
     package func volume(_ name: String) -> ComposeValue? { root["volumes", name] }
+
+    /// Returns the names of the variables that texts refer to.
+    static func variables(in texts: [String]) -> Set<String> {
+        Set(texts.flatMap { $0.matches(of: #/\$\{?([A-Za-z_][A-Za-z0-9_]*)/#).map { String($0.1) } })
+    }
 
     /// The converted services, in the order of their names.
     package var services: [(key: String, value: ComposeValue)] { root["services"]?.entries ?? [] }

@@ -16,7 +16,7 @@ public struct StackVariables: Sendable {
         let sources = files + (stack?.sources.filter { stack?.mounts.contains($0) == false && $0.isFile } ?? [])
         let texts = sources.compactMap { try? ComposeFile.text(of: $0) }
         let words = Set(texts.flatMap { $0.split { !($0.isLetter || $0.isNumber || $0 == "_") } }.map(String.init))
-        let referenced = Set(texts.flatMap { $0.matches(of: #/\$\{?([A-Za-z_][A-Za-z0-9_]*)/#).map { String($0.1) } })
+        let referenced = Stack.variables(in: texts)
         let meaning = stack.map(Self.meaning)
         for name in words.union(Self.ofCompose) where !Self.describesComputer(name) {
             guard let value = environment[name] else {
@@ -24,7 +24,7 @@ public struct StackVariables: Sendable {
                 continue
             }
             // Any word may be the name of a variable, as in `environment: [TOKEN]`. Only those that matter leave this computer.
-            let without = try? Stack(files, environment: environment.filter { $0.key != name })
+            var without: Stack? { try? Stack(files, environment: environment.filter { $0.key != name }) }
             if referenced.contains(name) || without.map(Self.meaning) != meaning { values[name] = value }
         }
     }

@@ -16,17 +16,27 @@ struct LabFolder {
 
     /// - Parameters:
     ///   - needed: files and folders, which need not exist. Those outside of the folder are left out.
+    ///   - contexts: further folders, of which only the files go that a build gets.
     ///   - home: the user's home folder, which has private files beside the lab.
     /// - Throws: ``LabError`` if a needed folder is too large, or the home.
-    init(_ folder: URL, needed: [URL], home: URL) throws {
+    init(_ folder: URL, needed: [URL], contexts: [BuildContext] = [], home: URL) throws {
         self.folder = folder
+        let whole = Self.scopes(of: needed, in: folder)
+        let filtered = contexts.flatMap { context in
+            Self.scopes(of: [context.folder], in: folder).map { (scope: $0, context: context) }
+        }
+        scopes = whole.union(filtered.map(\.scope)).sorted()
+        var found: Set<String> = []
+        for scope in whole { found.formUnion(try content(of: scope, home: home)) }
+        for (scope, context) in filtered { found.formUnion(try content(of: scope, for: context, home: home)) }
+        files = found.sorted()
+    }
+
+    private static func scopes(of needed: [URL], in folder: URL) -> Set<String> {
         let roots = [folder.standardizedFileURL.path, folder.resolvingSymlinksInPath().path]
         // A link is of no use without its target.
         let paths = needed.flatMap { [$0.standardizedFileURL.path, $0.resolvingSymlinksInPath().path] }
-        scopes = Set(paths.compactMap { path in roots.lazy.compactMap { Self.path(path, inside: $0) }.first }).sorted()
-        var found: Set<String> = []
-        for scope in scopes { found.formUnion(try content(of: scope, home: home)) }
-        files = found.sorted()
+        return Set(paths.compactMap { path in roots.lazy.compactMap { Self.path(path, inside: $0) }.first })
     }
 
     private static func path(_ path: String, inside root: String) -> String? {
@@ -35,7 +45,7 @@ struct LabFolder {
         return path.hasPrefix(prefix) ? String(path.dropFirst(prefix.count)) : nil
     }
 
-    private func content(of scope: String, home: URL) throws -> [String] {
+    private func content(of scope: String, for context: BuildContext? = nil, home: URL) throws -> [String] {
         let start = folder.appending(path: scope).standardizedFileURL
         guard let type = try? FileManager.default.attributesOfItem(atPath: start.path)[.type] as? FileAttributeType else {
             return []
@@ -43,7 +53,7 @@ struct LabFolder {
         guard type == .typeDirectory else { return [scope] }
         let refusal = LabError(
             "\(start.path) does not go to another computer, because it is your home, or has more than \(Self.maxSize >> 20) MiB or "
-                + "\(Self.maxFiles) files: name a smaller folder")
+                + "\(Self.maxFiles) files: name a smaller folder" + (context == nil ? "" : ", or list more in its .dockerignore"))
         guard Self.path(home.standardizedFileURL.path, inside: start.path) == nil else { throw refusal }
         var size: Int64 = 0
         // An empty folder has to exist there, too.
@@ -51,6 +61,12 @@ struct LabFolder {
         let all = FileManager.default.enumerator(atPath: start.path)
         while let path = all?.nextObject() as? String {
             if path == ".git" || path.hasSuffix("/.git") { all?.skipDescendants() }
+            if let context, context.excludes(path) {
+                // For a file, this call would skip the rest of its folder.
+                let isFolder = all?.fileAttributes?[.type] as? FileAttributeType == .typeDirectory
+                if isFolder, !context.hasExceptions { all?.skipDescendants() }
+                continue
+            }
             guard let type = all?.fileAttributes?[.type] as? FileAttributeType, type == .typeRegular || type == .typeSymbolicLink,
                 !path.hasSuffix(".git")
             else { continue }

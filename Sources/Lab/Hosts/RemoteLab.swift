@@ -67,7 +67,8 @@ public struct RemoteLab: Sendable {
     ///   - writes: the files and folders to fetch afterwards.
     ///   - variables: those that the command gets besides its settings; nil unsets one. They may be secret.
     public func prepare(
-        _ words: [String], reads: [String], needed: [URL], writes: [String], variables: [String: String?] = [:]
+        _ words: [String], reads: [String], needed: [URL], contexts: [BuildContext] = [], writes: [String],
+        variables: [String: String?] = [:]
     ) async throws -> Call {
         // The paths there, by those here.
         var paths: [String: String] = [:]
@@ -84,7 +85,7 @@ public struct RemoteLab: Sendable {
             if let inside = pathInFolder(path) {
                 paths[path] = path.hasPrefix("/") ? inside : path
             } else {
-                paths[path] = try await send(url(path), with: needed, &copies)
+                paths[path] = try await send(url(path), with: needed, contexts, &copies)
             }
         }
         // A path can follow the name of an option, that of a secret, or both.
@@ -98,7 +99,7 @@ public struct RemoteLab: Sendable {
             let elements = word.components(separatedBy: ",")
             return moved(word) ?? elements.map { moved($0) ?? $0 }.joined(separator: ",")
         }
-        let folder = try LabFolder(folder, needed: needed, home: home)
+        let folder = try LabFolder(folder, needed: needed, contexts: contexts, home: home)
         try await send(folder)
         let values = Self.variables.compactMap { name in environment[name].map { "\(name)=\($0)" } }
         let (id, results) = (".\(UUID().uuidString)", writes.compactMap(pathInFolder).map { "./\($0)" })
@@ -134,18 +135,20 @@ public struct RemoteLab: Sendable {
     /// Sends a lab file with the files that it needs.
     ///
     /// - Returns: its path on the host.
-    package func path(of lab: URL, needing files: [URL]) async throws -> String {
+    package func path(of lab: URL, needing files: [URL], contexts: [BuildContext]) async throws -> String {
         var copies: [URL: String] = [:]
-        return try await send(lab, with: [lab] + files, &copies)
+        return try await send(lab, with: [lab] + files, contexts, &copies)
     }
 
     private var home: URL { environment["HOME"].map { URL(filePath: $0) } ?? FileManager.default.homeDirectoryForCurrentUser }
 
     /// Sends a file outside of the current folder, with the needed ones beside and below it.
-    private func send(_ path: URL, with needed: [URL], _ copies: inout [URL: String]) async throws -> String {
+    private func send(_ path: URL, with needed: [URL], _ contexts: [BuildContext], _ copies: inout [URL: String]) async throws
+        -> String
+    {
         let parent = path.deletingLastPathComponent()
         if copies[parent] == nil {
-            let files = try LabFolder(parent, needed: needed, home: home)
+            let files = try LabFolder(parent, needed: needed, contexts: contexts, home: home)
             try await send(files)
             copies[parent] = files.copyName
         }

@@ -30,6 +30,7 @@ extension ClusterNode: AgentHost {
     }
 
     public func refused(_ reason: String) async {
+        // The words of another release do not name the command that upgrades a swarm.
         let text = reason.contains("swarmd") ? UnsupportedVersion.otherRelease.description : reason
         guard text != state.node?.refusal else { return }
         logger.error("the leader refuses this node: \(text)")

@@ -10,7 +10,7 @@ struct BuildTests {
         let folder = try ComposeFolder(
             """
             services:
-              web: {image: nginx, build: {context: app, dockerfile: Otherfile, target: run, args: [A=1, B, C], secrets: [token]}}
+              web: {image: nginx, build: {context: app, dockerfile: Otherfile, target: run, args: [A=1, B, C, DOCKER_HOST=x], secrets: [token]}}
               api: {build: .}
               db: {image: postgres}
             secrets: {token: {environment: TOKEN}}
@@ -20,10 +20,11 @@ struct BuildTests {
         #expect(builds["shop-api"]?.arguments == ["--", folder.url.path])
         #expect(
             builds["nginx"]?.arguments == [
-                "--target=run", "--build-arg=A=1", "--build-arg=B=2", "--secret=id=token,env=LAB_BUILD_SECRET_0",
+                "--target=run", "--build-arg=A", "--build-arg=B", "--build-arg=DOCKER_HOST=x",
+                "--secret=id=token,env=LAB_BUILD_SECRET_0",
                 "--file=\(app)/Otherfile", "--", app,
             ])
-        #expect(builds["nginx"]?.environment == ["LAB_BUILD_SECRET_0": "hidden"] && builds.count == 2)
+        #expect(builds["nginx"]?.environment == ["A": "1", "B": "2", "LAB_BUILD_SECRET_0": "hidden"] && builds.count == 2)
     }
 
     @Test func `a build that only Compose can do is refused`() {

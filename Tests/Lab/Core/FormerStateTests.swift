@@ -16,6 +16,7 @@ import Testing
         try FileManager.default.copyItem(at: recorded, to: store.folder.appending(path: "former.json"))
         let state = try #require(try store.load("former"))
         #expect(state.machines == ["manager-1", "worker-1"] && state.orchestrator == .swarmd && state.isComplete)
+        #expect(state.hasRunTests, "its machines may not become the state to which a reset returns")
         #expect(try state.topology().machines.map(\.name) == state.machines)
         #expect(state.checkpoints.map(\.name) == (release == "d5fae4e" ? ["before"] : []))
     }

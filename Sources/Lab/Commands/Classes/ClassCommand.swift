@@ -9,7 +9,6 @@ struct ClassCommand: AsyncParsableCommand {
         discussion: "Students only need a browser. The instructor sees each student's progress.",
         subcommands: [
             ClassUp.self, ShowClass.self, OpenClass.self, PrintSheet.self, MoveStudents.self, ClassDown.self, ServeClass.self,
-
         ],
         defaultSubcommand: ShowClass.self)
 }

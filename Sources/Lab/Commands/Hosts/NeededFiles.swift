@@ -1,6 +1,7 @@
 import Foundation
 import LabCompose
 import LabCore
+import LabFile
 import LabHosts
 
 /// Finds the files that a command needs on another computer besides those that its arguments name.
@@ -17,6 +18,8 @@ struct NeededFiles {
 
     var all: [URL] { ofLab + stacks.flatMap { NamedFiles.ofStack($0) + NamedFiles.ofBuilds($0) } }
 
+    var contexts: [BuildContext] { (namedByLab?.contexts ?? []) + stacks.flatMap(NamedFiles.contexts) }
+
     /// The variables of this shell that the stacks of the command and of the lab's steps read.
     var variables: StackVariables {
         var stacks = stacks
@@ -32,11 +35,17 @@ struct NeededFiles {
             // The host reports the mistakes of an invalid file.
             return use.lab == nil && use.placement != .here ? [URL(filePath: "lab.yaml"), URL(filePath: "lab.yml")] : []
         }
-        guard !found.isShipped else { return [] }
+        return namedByLab?.all ?? (found.isShipped ? [] : [found.file])
+    }
+
+    /// Nil if the command needs no more of a lab than its file.
+    private var namedByLab: NamedFiles? {
+        if case .trying = use.placement { return nil }
+        guard let found = lab, !found.isShipped else { return nil }
         // The machines of a lab that is up there see later edits of their shared folders.
         let isThere = options.places.host(of: (options.chosenInstance.map { "\($0)/" } ?? "") + found.topology.name) == host
         let readsAll = isThere || [.creating, .borrowing, .here].contains(use.placement)
-        return readsAll ? NamedFiles(of: found.topology, file: found.file).all : [found.file]
+        return readsAll ? NamedFiles(of: found.topology, file: found.file) : nil
     }
 
     /// The lab that the command names. A name may also mean the lab whose file is here.

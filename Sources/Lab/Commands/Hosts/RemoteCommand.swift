@@ -66,7 +66,8 @@ struct RemoteCommand {
         let reads = ([use.lab] + use.reads).compactMap(\.self) + archives + options.sending.send
         let needed = NeededFiles(of: use, options: options, on: connection.host)
         return try await lab.prepare(
-            words, reads: reads, needed: needed.all, writes: use.writes.compactMap(\.self), variables: needed.variables.values)
+            words, reads: reads, needed: needed.all, contexts: needed.contexts, writes: use.writes.compactMap(\.self),
+            variables: needed.variables.values)
     }
 
     private func runInTerminal() async throws -> Int32 {

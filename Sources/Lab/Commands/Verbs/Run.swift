@@ -160,9 +160,9 @@ struct Run: LabVerb {
         if up.network.allow.isEmpty, isTest { up.network.allow = ["none"] }
         if !isUp, !topology.namesOrchestrator, up.orchestrator == nil {
             up.orchestrator = try UpOptions.testOrchestrator()
-            // A cloud image has its own choice.
-            if isTest, systems.system == nil, !topology.prefersEngine, up.orchestrator == nil {
-                up.orchestrator = .forTests(onLightMachines: up.isLight)
+            // With --system, each run has its own choice.
+            if isTest, systems.system == nil, up.orchestrator == nil {
+                up.orchestrator = .forTests(onLightMachines: up.isLight, hasSystems: topology.prefersEngine)
             }
         }
         guard let (option, _) = try list() else {

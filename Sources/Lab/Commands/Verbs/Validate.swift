@@ -20,10 +20,6 @@ struct Validate: AsyncParsableCommand {
     @Argument(help: "The lab file.", completion: .file(extensions: ["yaml", "yml"]))
     var file: String?
 
-    private static func orchestratorOfTests(in lab: Topology) -> Orchestrator {
-        lab.prefersEngine ? .engine : .forTests(onLightMachines: UpOptions.wantsLightMachines)
-    }
-
     func run() async throws {
         let testOrchestrator = try UpOptions.testOrchestrator()
         let found: LabLocator.Found
@@ -38,7 +34,8 @@ struct Validate: AsyncParsableCommand {
         }
         guard format == .text else {
             let lab = found.topology
-            let orchestrator = lab.namesOrchestrator ? lab.orchestrator : testOrchestrator ?? Self.orchestratorOfTests(in: lab)
+            let standard = Orchestrator.forTests(onLightMachines: UpOptions.wantsLightMachines, hasSystems: lab.prefersEngine)
+            let orchestrator = lab.namesOrchestrator ? lab.orchestrator : testOrchestrator ?? standard
             return Terminal.print(
                 #"{"name": "\#(lab.name)", "steps": \#(lab.steps.count), "strict": \#(lab.isStrict), "#
                     + #""faithful": \#(lab.isFaithful || UpOptions.wantsFaithfulSwarms), "testOrchestrator": "\#(orchestrator.rawValue)"}"#

@@ -37,7 +37,8 @@ public struct LessonTrust: Sendable {
         lines += copied.filter { path in !shared.contains { $0.host == path } && FileManager.default.fileExists(atPath: path) }
             .map { "gives its machines \($0)" }
         if topology.deploysStacks { lines.append("gives its machines your images and variables that its Compose files name") }
-        lines += topology.steps.map(files.stackFiles).flatMap(NamedFiles.ofBuilds).map { "builds an image from \($0.path)" }
+        let ofBuilds = topology.steps.map(files.stackFiles).flatMap(NamedFiles.ofBuilds).filter(\.isFile)
+        lines += (files.contexts.map(\.folder) + ofBuilds).map { "builds an image from \($0.path)" }
         lines += topology.images.map { "gives its machines your image \($0)" }
         var seen: Set<String> = []
         return lines.filter { seen.insert($0).inserted }

@@ -3,6 +3,7 @@ import DockerAPIClient
 import Foundation
 import LabFile
 import MachineHost
+import MachineModel
 
 /// Forms the swarm of a lab, or repairs one that differs from the lab file.
 struct SwarmFormation: Sendable {
@@ -74,10 +75,24 @@ struct SwarmFormation: Sendable {
         }
         try await joinedWorkers
         changes += workers.map { "\($0.machine.name) joined as worker" }
-        let replaced = nodes.filter { node in outside.contains { $0.machine.name == node.hostname } }
-        changes += try await waitUntilComplete(leader, replacing: Set(replaced.map(\.id)))
+        changes += try await waitUntilComplete(leader, replacing: formerNodes(of: outside, among: nodes))
         if !outside.isEmpty { await removeNamelessNodes(since: nodes, leader) }
         return changes
+    }
+
+    /// Returns the IDs of the nodes that earlier machines with these names have left. A computer outside of the lab may have such a name,
+    /// too, but it has an address in another network, or that of another machine.
+    private func formerNodes(of members: [Member], among nodes: [SwarmNode]) async throws -> Set<String> {
+        guard !members.isEmpty else { return [] }
+        let machines = try await lab.fleet.machines()
+        let former = nodes.filter { node in
+            guard members.contains(where: { $0.machine.name == node.hostname }), let address = node.status.address,
+                let machine = machines.first(where: { $0.name == node.hostname })
+            else { return false }
+            let subnet = machine.subnet.flatMap { try? IPv4Subnet($0) } ?? .standard
+            return address == machine.address || subnet.canHold(address) && !machines.contains { $0.address == address }
+        }
+        return Set(former.map(\.id))
     }
 
     /// Removes the nodes that Docker keeps of failed joins. They do no harm if a busy manager refuses.

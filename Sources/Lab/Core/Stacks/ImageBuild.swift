@@ -17,7 +17,7 @@ package struct ImageBuild {
         for (image, build) in stack.builds.sorted(by: { $0.key < $1.key }) {
             events(.note("Building \(image.printableLine) with \(engine)"))
             var command = ImageEngine().command(engine, ["build", "--tag=\(image)"] + build.arguments)
-            command.environment.merge(build.environment.mapValues { $0 }) { $1 }
+            for (name, value) in build.environment { command.environment[name] = value }
             command.input = Data((build.dockerfile ?? "").utf8)
             let result = try await command.run()
             guard result.succeeded else {

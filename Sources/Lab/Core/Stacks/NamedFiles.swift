@@ -15,7 +15,7 @@ public struct NamedFiles: Sendable {
         self.file = file
     }
 
-    /// The lab file, and everything that its machines, steps and texts need.
+    /// The lab file, and everything that its machines, steps and texts need, apart from ``contexts``.
     public var all: [URL] {
         let ofSteps = topology.steps.flatMap { ofStack(in: $0) + Self.ofBuilds(stackFiles(of: $0)) + ofCommands(in: $0) }
         let ofWrites =
@@ -25,6 +25,9 @@ public struct NamedFiles: Sendable {
         return [file.pathExtension == "json" ? folder : file] + ofMachines + ofSteps + ofWrites + archives
             + LessonFolder(file).pictureFiles(of: topology)
     }
+
+    /// The folders from which the steps build images.
+    public var contexts: [BuildContext] { topology.steps.map(stackFiles).flatMap(Self.contexts) }
 
     /// The shared folders, provisioning, engines, systems and user data of the machines.
     var ofMachines: [URL] {
@@ -60,10 +63,17 @@ public struct NamedFiles: Sendable {
         return files + (stack?.sources ?? [first.deletingLastPathComponent().appending(path: ".env")])
     }
 
-    /// Returns the files and folders from which the images of Compose files are built.
+    /// Returns the Dockerfiles, ignore files and secrets with which the images of Compose files are built.
     public static func ofBuilds(_ files: [URL]) -> [URL] {
+        builds(in: files).flatMap { $0.contexts.flatMap(\.instructions) + $0.secretFiles }
+    }
+
+    /// Returns the folders from which the images of Compose files are built.
+    public static func contexts(in files: [URL]) -> [BuildContext] { builds(in: files).flatMap(\.contexts) }
+
+    private static func builds(in files: [URL]) -> [ServiceBuild] {
         guard !files.isEmpty, let stack = try? Stack(files, environment: ProcessInfo.processInfo.environment) else { return [] }
-        return stack.builds.values.flatMap(\.sources).sorted { $0.path < $1.path }
+        return stack.builds.sorted { $0.key < $1.key }.map(\.value)
     }
 
     /// Returns scripts with the files that they name, relative to the current folder or to their own.

@@ -65,7 +65,8 @@ public struct LabState: Codable, Sendable, Equatable {
         orchestrator = try values.decode(Orchestrator.self, forKey: .orchestrator)
         isLight = try values.decodeIfPresent(Bool.self, forKey: .isLight) ?? false
         hasShortTimers = try values.decodeIfPresent(Bool.self, forKey: .hasShortTimers) ?? false
-        hasRunTests = try values.decodeIfPresent(Bool.self, forKey: .hasRunTests) ?? false
+        // Without a record, a test may have changed the machines.
+        hasRunTests = try values.decodeIfPresent(Bool.self, forKey: .hasRunTests) ?? true
         engineVersion = try values.decodeIfPresent(String.self, forKey: .engineVersion)
         system = try values.decodeIfPresent(String.self, forKey: .system)
         seed = try values.decodeIfPresent(Int.self, forKey: .seed)

@@ -3,8 +3,10 @@ import MachineModel
 
 extension Orchestrator {
     /// Returns the orchestrator of a test that names none. Tests predict production, so it is Docker's own wherever its published ports work.
-    package static func forTests(onLightMachines isLight: Bool) -> Orchestrator {
-        isLight && !LightMachines.canPublishWithEngine ? .swarmd : .engine
+    ///
+    /// - Parameter hasSystems: true if the nodes run cloud images, which are always virtual machines.
+    package static func forTests(onLightMachines isLight: Bool, hasSystems: Bool = false) -> Orchestrator {
+        isLight && !hasSystems && !LightMachines.canPublishWithEngine ? .swarmd : .engine
     }
 
     /// Returns the line that tells a tester which orchestrator decides on the results of a test.

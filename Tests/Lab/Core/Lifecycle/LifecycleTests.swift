@@ -1,3 +1,4 @@
+import DockerAPI
 import Foundation
 import LabFakes
 import Synchronization
@@ -93,6 +94,19 @@ import Testing
         let error = await #expect(throws: LabError.self) { try await fixture.up(three) }
         #expect(error?.description.contains("The containers keep running") == true)
         #expect(fixture.fleet.names == ["m1", "w1", "w2"])
+    }
+
+    @Test func `up keeps the node of another computer that has the name of a machine`() async throws {
+        let fixture = LabFixture()
+        defer { fixture.end() }
+        _ = try await fixture.up(three)
+        try await fixture.fleet.remove("w1")
+        fixture.fleet.swarms.state.withLock { state in
+            let stranger = SwarmNode(id: "stranger", hostname: "w1", role: .worker, address: "198.51.100.7", isLeader: false)
+            for id in state.clusters.keys { state.clusters[id]?.nodes.append(stranger) }
+        }
+        _ = try await fixture.up(three)
+        #expect(try await fixture.nodes(from: "m1").contains { $0.id == "stranger" })
     }
 
     @Test func `up removes the former node of a machine before the swarm has missed it`() async throws {

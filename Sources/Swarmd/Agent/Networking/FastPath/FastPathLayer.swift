@@ -40,7 +40,6 @@ actor FastPathLayer: NetworkLayer {
     }
 
     func apply(_ networks: NodeNetworks) {
-        // This plan is not applied, so its MTU does not matter.
         plan = LinkPlan(networks, node: nodeID)
         wake.yield()
     }

@@ -1,6 +1,8 @@
 """Reports show no secrets, and strangers get nothing of the host without the user's consent."""
 
 import os
+import signal
+import subprocess
 from pathlib import Path
 
 from harness import on, sh
@@ -65,8 +67,13 @@ def test_a_strangers_lesson_asks_once_for_each_content() -> None:
 
 def test_a_file_does_not_replace_a_shipped_lesson() -> None:
     Path("first-steps.yaml").write_text(STRANGER)
-    output = sh("timeout --foreground --signal INT 10 lab learn --page --no-browser first-steps </dev/null || :")
-    assert "The page of lab" in output
+    command = ["lab", "learn", "--page", "--no-browser", "first-steps"]
+    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as lesson:
+        assert lesson.stdout
+        has_page = any("The page of lab" in line for line in lesson.stdout)
+        lesson.send_signal(signal.SIGINT)
+        lesson.communicate()
+    assert has_page
     assert not Path("has-run").exists()
 
 

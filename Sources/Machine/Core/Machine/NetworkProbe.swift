@@ -29,7 +29,9 @@ struct NetworkProbe: Sendable {
             firewall.mayBlockPeers ? await Self.answering(try await peerAddresses().map { Target(host: $0, port: 22) }) : []
         let targets = await Self.answering([registry, nameServer] + [outside].compactMap(\.self)) + peers.prefix(3)
         guard !targets.isEmpty else { return nil }
-        guard let failed = try await failing(targets) else { return firewall.finding(for: .dhcp, registryPort: registry.port) }
+        guard var failed = try await failing(targets) else { return firewall.finding(for: .dhcp, registryPort: registry.port) }
+        // A firewall blocks each attempt, and a busy computer only some.
+        if !failed.isEmpty { failed = try await failing(Self.answering(Array(failed))) ?? failed }
         let blocked: HostFirewall.Path? =
             if failed.contains(registry) {
                 .registry

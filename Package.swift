@@ -373,8 +373,11 @@ let package = Package(
             swiftSettings: settings),
         .testTarget(
             name: "LabSurvivalTests",
-            dependencies: ["LabFakes", "LabSurvival", "LabCore", "LabCompose", "LabFile", "DockerAPI"] + nio,
-            path: "Tests/Lab/Survival", swiftSettings: settings),
+            dependencies: [
+                "Checkout", "LabFakes", "LabSurvival", "LabCore", "LabCompose", "LabFile", "MachineHost", "MachineModel",
+                "DockerAPI", "Processes",
+            ] + nio,
+            path: "Tests/Lab/Survival", exclude: ["Recordings/Recorded"], swiftSettings: settings),
         .testTarget(
             name: "LabComposeTests", dependencies: ["LabFakes", "LabCompose", "LabFile"], path: "Tests/Lab/Compose",
             swiftSettings: settings),

@@ -1,6 +1,7 @@
 import Foundation
 import LabFile
 import LabHosts
+import MachineHost
 
 /// Keeps the hosts of a class at what the trainer has planned, and the plan at what the students have reached.
 public struct ClassDirector: Sendable {
@@ -123,13 +124,12 @@ public struct ClassDirector: Sendable {
         await apply(to: alive).forEach(trainer.warn)
         let moved = indices.map { new.students[$0] }
         // Until the new hosts know their students, they would send them back.
-        let deadline = SuspendingClock.now + .seconds(30)
-        while SuspendingClock.now < deadline {
+        var polling = Polling(within: .seconds(30), every: .milliseconds(500))
+        repeat {
             let seats = try await update().flatMap { report in (report.status?.seats ?? []).map { "\(report.host)/\($0.number)" }
             }
             if moved.allSatisfy({ seats.contains("\($0.host)/\($0.number)") }) { break }
-            try await Task.sleep(for: .milliseconds(500))
-        }
+        } while try await polling.next()
         return moved
     }
 
@@ -153,7 +153,7 @@ public struct ClassDirector: Sendable {
                 "some hosts keep their labs; when they answer, repeat: lab class down \(plan.name). --force forgets them")
         }
         for host in reached {
-            while try await !host.isGone(plan.name) { try await Task.sleep(for: .seconds(1)) }
+            while try await !host.isGone(plan.name) { try await Time.sleep(for: .seconds(1)) }
         }
         try ClassPlans(root: root).remove(plan.name)
     }

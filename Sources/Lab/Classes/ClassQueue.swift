@@ -1,4 +1,5 @@
 import Foundation
+import MachineHost
 
 /// Lets this computer prepare a few labs at a time, in order of their students' numbers.
 public actor ClassQueue {
@@ -63,7 +64,7 @@ public actor ClassQueue {
         while waiting.first != ticket || running >= limit || (memory > 0 && expected.contains { $0 < number })
             || obstacle(to: ticket) != nil
         {
-            try await Task.sleep(for: .milliseconds(200))
+            try await Time.sleep(for: .milliseconds(200))
         }
         running += 1
         promised += memory

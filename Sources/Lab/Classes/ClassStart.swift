@@ -1,6 +1,7 @@
 import Foundation
 import LabFile
 import LabHosts
+import MachineHost
 
 /// Begins a class, or adds students and hosts to one: prepares the hosts, gives each student one, and waits for their labs.
 package struct ClassStart {
@@ -25,7 +26,7 @@ package struct ClassStart {
     /// - Returns: the plan, when everybody can begin.
     package func run(students names: [String]) async throws -> ClassPlan {
         try Self.check(topology)
-        let start = SuspendingClock.now
+        let start = Instant.now
         var (director, plan) = (director, director.plan)
         let rooms = try await prepare(&plan)
         guard addresses.isEmpty || addresses.count == plan.hosts.count else {
@@ -119,26 +120,26 @@ package struct ClassStart {
     }
 
     /// Shows the progress until everybody can begin.
-    private func wait(for director: inout ClassDirector, since start: SuspendingClock.Instant) async throws {
+    private func wait(for director: inout ClassDirector, since start: Instant) async throws {
         var known: [Int: ClassStatus.Seat.Phase] = [:]
         var failures = 0
-        let deadline = SuspendingClock.now + .seconds(30)
+        let deadline = Instant.now + .seconds(30)
         while true {
             for report in try await director.update() {
                 if let error = report.error { director.trainer.warn(error) }
                 // A host that is serving needs a moment for another address.
                 let publicName = director.plan.hosts.first { $0.name == report.host }?.publicName
-                if let publicName, report.status?.address.contains(publicName) != true, SuspendingClock.now < deadline {
+                if let publicName, report.status?.address.contains(publicName) != true, Instant.now < deadline {
                     continue
                 }
-                if report.status?.address.isEmpty == true, SuspendingClock.now < deadline { continue }
+                if report.status?.address.isEmpty == true, Instant.now < deadline { continue }
                 for seat in report.status?.seats ?? [] where known[seat.number] != seat.phase {
                     guard
                         let student = director.plan.students.first(where: { $0.number == seat.number && $0.host == report.host })
                     else { continue }
                     known[seat.number] = seat.phase
                     let who = "student \(student.number)\(student.name.isEmpty ? "" : " (\(student.name))")"
-                    let time = (SuspendingClock.now - start).brief
+                    let time = start.elapsed.brief
                     switch seat.phase {
                     case .ready where director.plan.exam != nil && seat.record == nil:
                         throw LabError(
@@ -154,7 +155,7 @@ package struct ClassStart {
                 }
             }
             if director.plan.students.allSatisfy({ [.ready, .failed].contains(known[$0.number]) }) { break }
-            try await Task.sleep(for: .seconds(1))
+            try await Time.sleep(for: .seconds(1))
         }
         guard failures == 0 else { throw LabError("\(failures) labs could not be created; see above, then repeat the command") }
     }

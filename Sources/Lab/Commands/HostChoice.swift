@@ -46,13 +46,13 @@ struct HostChoice {
 
     private var places: LabPlaces { verb.options.places }
 
-    /// The name of the stack on trial.
+    /// The name of the stack of `lab try`.
     private var stack: String? {
         guard case .trying(let files) = use.placement else { return nil }
         return try? Try.stack(of: files).name
     }
 
-    private var instance: String? { verb.options.chosenInstance ?? stack.map(TrialRun.instance) }
+    private var instance: String? { verb.options.chosenInstance ?? stack.map(StackLabs.instance) }
 
     private func key(_ lab: String) -> String { instance.map { "\($0)/\(lab)" } ?? lab }
 

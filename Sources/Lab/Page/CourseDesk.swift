@@ -1,6 +1,7 @@
 import Foundation
 import LabCore
 import LabFile
+import MachineHost
 
 /// Shows one lab at a time on a page, and lets a learner choose the next lesson there.
 actor CourseDesk {
@@ -51,7 +52,7 @@ actor CourseDesk {
             await publish()
             if commands.isEmpty {
                 let showing = Task { [session] in
-                    if let session { try await show(session) } else { try await Task.sleep(for: .seconds(86400)) }
+                    if let session { try await show(session) } else { try await Time.sleep(for: .seconds(86400)) }
                 }
                 self.showing = showing
                 let result = await withTaskCancellationHandler {

@@ -2,6 +2,7 @@ import DockerAPI
 import Foundation
 import LabCore
 import LabFile
+import MachineHost
 import Processes
 
 /// Everything that browsers see of one lab, and the way to its machines.
@@ -74,7 +75,7 @@ actor LivePage {
                 while try self.lab.store.load(self.lab.name) != nil {
                     await control.refresh()
                     await self.refresh(serviceKey: serviceKey)
-                    try await Task.sleep(for: .seconds(2))
+                    try await Time.sleep(for: .seconds(2))
                 }
             }
             if options.hasLesson { group.addTask { try await self.guide() } }
@@ -102,7 +103,7 @@ actor LivePage {
     private func watchForClients() async throws {
         var watching: Task<Void, any Error>?
         defer { watching?.cancel() }
-        var end = SuspendingClock.now
+        var end = Instant.now
         while true {
             if await state.hasClients {
                 end = .now + .seconds(10)
@@ -110,12 +111,12 @@ actor LivePage {
                     watching = Task { try await watch() }
                     await guide?.setPaused(false)
                 }
-            } else if watching != nil, SuspendingClock.now > end {
+            } else if watching != nil, Instant.now > end {
                 watching?.cancel()
                 watching = nil
                 await guide?.setPaused(true)
             }
-            try await Task.sleep(for: .milliseconds(250))
+            try await Time.sleep(for: .milliseconds(250))
         }
     }
 

@@ -1,4 +1,5 @@
 import Foundation
+import MachineHost
 import NIOCore
 import NIOWebSocket
 import Synchronization
@@ -69,7 +70,7 @@ struct PageClient: Sendable {
             guard !changes.values.isEmpty || changes.isComplete else { continue }
             try await outbound.write(.init(fin: true, opcode: .text, data: ByteBuffer(string: changes.message)))
             // Changes come in bursts.
-            try await Task.sleep(for: Self.pause)
+            try await Time.sleep(for: Self.pause)
         }
     }
 

@@ -1,6 +1,7 @@
 import Foundation
 import LabCore
 import LabFile
+import MachineHost
 import NIOCore
 import NIOPosix
 import Processes
@@ -167,10 +168,10 @@ actor PageTerminal {
     }
 
     private func deliver(_ bytes: ByteBuffer) async {
-        let deadline = SuspendingClock.now + Self.maxWait
-        while !viewers.isEmpty, viewers.values.allSatisfy({ $0.pending > Self.maxPending && !$0.hasGap }),
-            SuspendingClock.now < deadline, !Task.isCancelled
-        { try? await Task.sleep(for: .milliseconds(5)) }
+        var polling = Polling(within: Self.maxWait, every: .milliseconds(5))
+        while !viewers.isEmpty, viewers.values.allSatisfy({ $0.pending > Self.maxPending && !$0.hasGap }) {
+            guard (try? await polling.next()) == true else { break }
+        }
         history += bytes.readableBytesView
         if history.count > 2 * Self.maxHistorySize { trimHistory() }
         for (id, viewer) in viewers {

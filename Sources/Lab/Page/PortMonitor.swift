@@ -1,5 +1,6 @@
 import DockerAPI
 import LabCore
+import MachineHost
 
 /// Asks each node at each published port while a browser shows the page, and publishes the last answers.
 actor PortMonitor {
@@ -22,9 +23,9 @@ actor PortMonitor {
     /// The newest state of the swarm, to recognise who answers.
     private var tasks: [SwarmTask] = []
     private var answers: [Door: [PageEntries.Answer]] = [:]
-    private var lastRequests: [Door: SuspendingClock.Instant] = [:]
-    private var firstAnswers: [Int: SuspendingClock.Instant] = [:]
-    private var lastChange = SuspendingClock.now
+    private var lastRequests: [Door: Instant] = [:]
+    private var firstAnswers: [Int: Instant] = [:]
+    private var lastChange = Instant.now
 
     private static let (maxPorts, maxAnswers) = (8, 60)
     /// The most requests at once. In a larger lab, the nodes take turns.
@@ -52,7 +53,7 @@ actor PortMonitor {
             lastRequests = lastRequests.filter { doors.contains($0.key) }
             firstAnswers = firstAnswers.filter { entries[$0.key] != nil }
             if await state.hasClients, !lab.store.isSavingMachines(lab.name) {
-                let longAgo = SuspendingClock.now - .seconds(3600)
+                let longAgo = Instant.now - .seconds(3600)
                 let due = doors.sorted { lastRequests[$0] ?? longAgo < lastRequests[$1] ?? longAgo }.prefix(Self.maxRequests)
                 await withTaskGroup(of: Void.self) { group in for door in due { group.addTask { await self.ask(door) } } }
             }
@@ -66,12 +67,12 @@ actor PortMonitor {
         let latest = answers.values.map { $0.suffix(5).map(\.hasFailed) }
         // The length of a silence needs more answers, but not a node that stays silent.
         let isFailing = latest.contains { $0.contains(true) && $0.contains(false) }
-        try await Task.sleep(for: isFailing ? .milliseconds(250) : .seconds(1))
+        try await Time.sleep(for: isFailing ? .milliseconds(250) : .seconds(1))
         guard !latest.contains(where: { $0.contains(true) }) else { return }
         // While nothing happens, a new answer is not worth the time to draw it.
-        let next = SuspendingClock.now + .seconds(4)
-        while SuspendingClock.now < next, SuspendingClock.now - lastChange > .seconds(15) {
-            try await Task.sleep(for: .milliseconds(250))
+        var polling = Polling(within: .seconds(4), every: .milliseconds(250))
+        while lastChange.elapsed > .seconds(15) {
+            guard try await polling.next() else { return }
         }
     }
 

@@ -193,7 +193,7 @@ package final class FakeFleet: Fleet, Sendable {
         record("checkpoint \(checkpoint) \(machines.joined(separator: " "))")
         if let pause = state.withLock({ $0.checkpointPause }), let first = machines.first {
             try change(first) { $0.state = .paused }
-            try await Task.sleep(for: pause)
+            try await Time.sleep(for: pause)
             try change(first) { $0.state = .running }
         }
         for name in machines {

@@ -2,6 +2,7 @@ import DockerAPI
 import Foundation
 import LabCore
 import LabFile
+import MachineHost
 import Synchronization
 
 /// The swarms of a ``FakeFleet``, in memory.
@@ -119,7 +120,7 @@ package struct FakeSwarmControl: SwarmClient {
         }
     }
 
-    package func follow(_ changed: @escaping @Sendable () -> Void) async throws { try await Task.sleep(for: .seconds(3600)) }
+    package func follow(_ changed: @escaping @Sendable () -> Void) async throws { try await Time.sleep(for: .seconds(3600)) }
 
     package func info() async throws -> SwarmInfo {
         try swarms.state.withLock { state in

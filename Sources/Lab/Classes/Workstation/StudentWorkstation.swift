@@ -124,7 +124,7 @@ public actor StudentWorkstation: Workstation {
                     quiet.input = Data(broker.key.utf8)
                     _ = try? await quiet.run()
                 }
-                try await Task.sleep(for: .seconds(1))
+                try await Time.sleep(for: .seconds(1))
             }
         }
     }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import LabClasses
 import LabFile
+import MachineHost
 
 struct ClassCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -89,7 +90,7 @@ struct OpenClass: AsyncParsableCommand {
         if !noBrowser { Browser.open(address) }
         do {
             while true {
-                try await Task.sleep(for: .seconds(5))
+                try await Time.sleep(for: .seconds(5))
                 _ = try await director.update()
             }
         } catch is CancellationError {}  // the usual end

@@ -1,5 +1,6 @@
 import Foundation
 import LabCore
+import MachineHost
 
 /// Shows a lesson in one part of its terminal, and passes the learner's keys on.
 struct LessonScreen {
@@ -29,9 +30,9 @@ struct LessonScreen {
     private var typed = 0
     private var unfolds = 0
     /// The start of the operation in progress.
-    private var since = SuspendingClock.now
+    private var since = Instant.now
     /// The time at which the exercise has appeared, or the learner has asked for the next one.
-    private var appeared = SuspendingClock.now
+    private var appeared = Instant.now
 
     init(_ lab: Workspace, language: String, windows: LessonWindows) {
         self.lab = lab
@@ -55,7 +56,7 @@ struct LessonScreen {
             // Shows the time of long operations, and follows the size of the terminal.
             Task {
                 while true {
-                    try await Task.sleep(for: .seconds(1))
+                    try await Time.sleep(for: .seconds(1))
                     sink.yield(.tick)
                 }
             },
@@ -160,7 +161,7 @@ struct LessonScreen {
 
     private mutating func goOn(_ guide: LessonGuide) async {
         // The second press of an impatient learner is not meant for an exercise that they have not seen.
-        guard SuspendingClock.now - appeared > .milliseconds(600), view.phase != .finished else { return }
+        guard appeared.elapsed > .milliseconds(600), view.phase != .finished else { return }
         appeared = .now
         guard view.phase != .done, !view.isOpen else { return await guide.send(.next) }
         mode = .skip
@@ -212,7 +213,7 @@ struct LessonScreen {
         if case .undo = mode { return Colour.yellow(String(phrases.undoKeys.prefix(width))) }
         if mode == .skip { return Colour.yellow(String(phrases.skipQuestion.prefix(width))) }
         var parts: [String] = []
-        if view.isWorking, case let time = SuspendingClock.now - since, time > .seconds(2) { parts.append(time.brief) }
+        if view.isWorking, case let time = since.elapsed, time > .seconds(2) { parts.append(time.brief) }
         if view.phase == .learning {
             if view.hintsLeft + page.folded > 0 { parts.append(phrases.hint) }
             parts.append(phrases.solution)

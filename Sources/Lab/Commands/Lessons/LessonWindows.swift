@@ -1,6 +1,7 @@
 import Foundation
 import LabCore
 import LabFile
+import MachineHost
 import Processes
 
 /// The terminal of a lesson: tmux with a window for each machine, and the lesson above the shell of the window in use.
@@ -101,7 +102,7 @@ struct LessonWindows: Sendable {
         if command.interrupts {
             _ = try? await tmux("send-keys", "-t", shell, "C-c")
             // The terminal discards what is typed until the program has ended.
-            try? await Task.sleep(for: .milliseconds(500))
+            try? await Time.sleep(for: .milliseconds(500))
         }
         // The command goes through a buffer, so that a shell can tell pasted lines from separate commands.
         var load = Command("tmux", ["-L", socket, "load-buffer", "-b", "lesson", "-"])
@@ -119,7 +120,7 @@ struct LessonWindows: Sendable {
         guard let command = shells[name], (try? await check(["new-window", "-d", "-n", tab] + command)) != nil else {
             return name
         }
-        try? await Task.sleep(for: .seconds(1))
+        try? await Time.sleep(for: .seconds(1))
         return tab
     }
 

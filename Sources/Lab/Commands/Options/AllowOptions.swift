@@ -6,7 +6,7 @@ struct AllowOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
             """
-            Let the machines of a closed network reach HOST:PORT, a port of this computer (host:PORT), internet or all. Trials, tests, \
+            Let the machines of a closed network reach HOST:PORT, a port of this computer (host:PORT), internet or all. lab try, tests, \
             classes and labs with a deploy step are closed; none closes any other lab.
             """, valueName: "target"))
     var allow: [String] = []

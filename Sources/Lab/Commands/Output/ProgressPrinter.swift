@@ -1,5 +1,6 @@
 import Foundation
 import LabCore
+import MachineHost
 import MachineModel
 import Synchronization
 
@@ -8,7 +9,7 @@ import Synchronization
 final class ProgressPrinter: Sendable {
     private struct State {
         /// Current operations, oldest first.
-        var live: [(name: String, since: SuspendingClock.Instant, text: String)] = []
+        var live: [(name: String, since: Instant, text: String)] = []
         /// The number of status lines on the screen, which the next update overwrites.
         var drawn = 0
         var ticker: Task<Void, Never>?
@@ -95,7 +96,7 @@ final class ProgressPrinter: Sendable {
         let width = Terminal.width
         let shown = state.live.suffix(20)
         for item in shown {
-            let time = (SuspendingClock.now - item.since).brief
+            let time = item.since.elapsed.brief
             let line = "▸ \(item.name)  \(item.text.replacing("\n", with: " "))"
             text += Colour.grey(String(line.prefix(max(10, width - time.count - 4))) + "  " + time) + "\n"
         }
@@ -108,7 +109,7 @@ final class ProgressPrinter: Sendable {
         guard state.ticker == nil else { return }
         state.ticker = Task.detached { [weak self] in
             while !Task.isCancelled {
-                try? await Task.sleep(for: .seconds(1))
+                try? await Time.sleep(for: .seconds(1))
                 guard let self, !Task.isCancelled else { return }
                 self.state.withLock { if !$0.live.isEmpty { self.draw([], &$0) } }
             }

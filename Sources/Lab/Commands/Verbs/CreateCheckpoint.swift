@@ -1,6 +1,7 @@
 import ArgumentParser
 import LabCore
 import LabFile
+import MachineHost
 
 struct CreateCheckpoint: ReportingVerb {
     static let configuration = CommandConfiguration(
@@ -42,11 +43,11 @@ struct CreateCheckpoint: ReportingVerb {
                 throw LabError(
                     "the memory of light machines cannot be saved: leave --with-memory out, or create the lab without --light")
             }
-            let start = SuspendingClock.now
+            let start = Instant.now
             let checkpoint = try await LabCheckpoints(workspace).create(name, replaces: replace, whenIdle: whenIdle)
             let count = checkpoint.machines.count
             return "Created checkpoint \"\(name)\" of lab \"\(workspace.name)\": \(count) machine\(count == 1 ? "" : "s") "
-                + "(\((SuspendingClock.now - start).brief))"
+                + "(\(start.elapsed.brief))"
         }
     }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import LabCore
 import LabFile
+import MachineHost
 
 struct Reset: ReportingVerb {
     struct Result: Report {
@@ -28,10 +29,10 @@ struct Reset: ReportingVerb {
                 "lab reset works only within lab run, which knows the state after the steps: start your tests with "
                     + "lab run FILE -- COMMAND, or use lab checkpoint and lab rewind")
         }
-        let start = SuspendingClock.now
+        let start = Instant.now
         return try await options.withLockedLab(name, up: nil) { workspace, progress in
             let method = try await LabReset(workspace, within: run).run().method
-            let time = SuspendingClock.now - start
+            let time = start.elapsed
             progress.finish()
             Terminal.print("Lab \"\(name)\" is reset (\(time.brief))")
             return Result(lab: name, method: method, seconds: time.roundedSeconds)

@@ -55,7 +55,7 @@ struct Try: LabVerb {
 
     func validate() throws {
         guard (1...9).contains(managers ?? 1), (0...50).contains(workers ?? 0) else {
-            throw ValidationError("A swarm for a trial has 1 to 9 managers and up to 50 workers")
+            throw ValidationError("A swarm of lab try has 1 to 9 managers and up to 50 workers")
         }
         if survival.survive, keep || prints || up.keepOnFailure {
             throw ValidationError("--survive keeps no swarm and prints no file; the lab files that it writes can keep theirs")
@@ -75,7 +75,8 @@ struct Try: LabVerb {
         }
         let progress = ProgressPrinter(file: file.shownPath, stream: survival.format == .json ? .errors : .output)
         defer { progress.finish() }
-        var run = TrialRun(root: options.ownStore, instance: options.chosenInstance, fleet: { try await options.fleet(of: $0) }) {
+        var run = StackLabs(root: options.ownStore, instance: options.chosenInstance, fleet: { try await options.fleet(of: $0) })
+        {
             progress($0)
         }
         run.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator()
@@ -84,7 +85,7 @@ struct Try: LabVerb {
         run.allowed = try up.network.allowed ?? []
         let start = Date()
         guard !survival.survive else { return try await survive(stack, on: run, progress: progress) }
-        let status = try await run.run(
+        let status = try await run.tryOut(
             supply(for: [stack]).applied(to: stack), from: file, managers: managers ?? 1, workers: workers ?? 2,
             timeout: timeout?.duration ?? .seconds(300)
         ) { status, lab in
@@ -102,7 +103,7 @@ struct Try: LabVerb {
         try ExternalSupply(for: stacks, files: [.secret: secret, .config: config], isComplete: survival.survive)
     }
 
-    private func survive(_ stack: Stack, on labs: TrialRun, progress: ProgressPrinter) async throws {
+    private func survive(_ stack: Stack, on labs: StackLabs, progress: ProgressPrinter) async throws {
         var settings = try survival.settings()
         (settings.managers, settings.workers, settings.chosenTimeout) = (managers, workers, timeout?.duration)
         settings.commandLine = survival.shown(Array(CommandLine.arguments.dropFirst()))

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import LabCore
 import LabFile
+import MachineHost
 
 struct Up: ReportingVerb {
     static let configuration = CommandConfiguration(
@@ -43,12 +44,12 @@ struct Up: ReportingVerb {
         up.light = up.light || former?.isLight == true
         let lab = former == nil ? lab : try await removeFormerLab()
         return try await options.withLockedLab(lab, up: up, system: systems.list.only()) { workspace, progress in
-            let start = SuspendingClock.now
+            let start = Instant.now
             let summary = try await LabUp(workspace, options: up.lab).run()
             progress.finish()
             // In a pipe, every change has already been printed as an event.
             if Terminal.isOutputTerminal { summary.swarm.forEach(Terminal.print) }
-            let time = (SuspendingClock.now - start).brief
+            let time = start.elapsed.brief
             let createdBySteps = workspace.topology.machines.filter { $0.creation == .steps }.map(\.name)
             if !createdBySteps.isEmpty {
                 Terminal.print("Not created yet, because steps create them (lab run): \(createdBySteps.joined(separator: ", "))")

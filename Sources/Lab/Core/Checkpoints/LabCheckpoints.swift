@@ -150,8 +150,7 @@ public struct LabCheckpoints: Sendable {
     /// - Throws: ``LabError`` if there is no such checkpoint, if machines were added or removed since (nothing is changed
     ///   then), or if the swarm does not recover in time.
     public func rewind(to name: String, beforeRecovery: () async throws -> Void = {}) async throws -> RewindResult {
-        let clock = SuspendingClock()
-        let start = clock.now
+        let start = Instant.now
         let checkpoint = try find(name)
         try await checkMachines(of: checkpoint)
         try await removeIncomplete()
@@ -192,7 +191,7 @@ public struct LabCheckpoints: Sendable {
         try await PeerLogins(lab).update(after: checkpoint)
         await DockerContext.update(for: lab)
         return RewindResult(
-            checkpoint: checkpoint, duration: clock.now - start, recovery: checkpoint.swarm == nil ? nil : recovery)
+            checkpoint: checkpoint, duration: start.elapsed, recovery: checkpoint.swarm == nil ? nil : recovery)
     }
 
     /// Returns the reasons why the lab's machines are not those of a checkpoint.

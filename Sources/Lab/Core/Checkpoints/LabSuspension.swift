@@ -1,4 +1,5 @@
 import LabFile
+import MachineHost
 
 /// Suspends a lab to disk and resumes it.
 public struct LabSuspension: Sendable {
@@ -30,7 +31,7 @@ public struct LabSuspension: Sendable {
     ///
     /// - Throws: ``LabError`` if no machine is running or suspended, or if the fleet fails.
     public func suspend() async throws -> Outcome {
-        let start = SuspendingClock.now
+        let start = Instant.now
         var state = try lab.store.loadUp(lab.name)
         try await LabCheckpoints(lab).removeIncomplete()
         let machines = try await lab.machines()
@@ -60,14 +61,14 @@ public struct LabSuspension: Sendable {
                     + "Try again with \(lab.command("suspend")), or resume the suspended machines with \(lab.command("resume"))")
         }
         for machine in running { lab.events(.machineDone(machine, "suspended")) }
-        return Outcome(machines: running, duration: SuspendingClock.now - start)
+        return Outcome(machines: running, duration: start.elapsed)
     }
 
     /// Resumes all suspended machines and waits until the swarm has recovered.
     ///
     /// - Throws: ``LabError`` if machines are stopped rather than suspended, or if the swarm does not recover in time.
     public func resume() async throws -> Outcome {
-        let start = SuspendingClock.now
+        let start = Instant.now
         try lab.store.loadUp(lab.name)
         try await LabCheckpoints(lab).removeIncomplete()
         let machines = try await lab.machines()
@@ -88,7 +89,7 @@ public struct LabSuspension: Sendable {
         let recovery = try await SwarmRecovery(lab, timeout: timeout).wait(for: swarm)
         try Self.clearSuspension(lab)
         await DockerContext.update(for: lab)
-        return Outcome(machines: suspended, duration: SuspendingClock.now - start, recovery: swarm == nil ? nil : recovery)
+        return Outcome(machines: suspended, duration: start.elapsed, recovery: swarm == nil ? nil : recovery)
     }
 
     static func resumeMachines(_ machines: [String], _ lab: Workspace) async throws {

@@ -1,5 +1,6 @@
 import DockerAPI
 import LabFile
+import MachineHost
 
 /// Waits until a swarm has recovered from a rewind or a suspension.
 struct SwarmRecovery: Sendable {
@@ -19,10 +20,10 @@ struct SwarmRecovery: Sendable {
     /// - Throws: ``LabError`` with the remaining problems if the timeout expires.
     @discardableResult
     func wait(for health: SwarmHealth?) async throws -> Duration {
-        let clock = SuspendingClock()
-        let start = clock.now
+        let start = Instant.now
         guard let health, !health.members.isEmpty else { return .zero }
         let pause = min(.milliseconds(250), max(timeout / 40, .milliseconds(2)))
+        var polling = Polling(within: timeout, every: pause)
         var goodChecks = 0
         var announced = ""
         var known = await activeMembers(of: health)
@@ -32,14 +33,17 @@ struct SwarmRecovery: Sendable {
             // From now on, only the managers' lists of nodes can change. Without a list, any machine may have changed.
             known = view.nodes == nil ? [:] : view.infos.filter { health.includes($0.value) }
             goodChecks = problems.isEmpty ? goodChecks + 1 : 0
-            if goodChecks >= Self.requiredChecks { return clock.now - start }
+            if goodChecks >= Self.requiredChecks { return start.elapsed }
             let waiting = "Waiting: " + problems.joined(separator: "; ")
             if !problems.isEmpty, waiting != announced {
                 lab.events(.note(waiting))
                 announced = waiting
             }
-            guard clock.now - start < timeout || goodChecks > 0 else { throw failure(problems, health) }
-            try await Task.sleep(for: pause)
+            if goodChecks > 0 {
+                try await Time.sleep(for: pause)
+            } else if try await !polling.next() {
+                throw failure(problems, health)
+            }
         }
     }
 

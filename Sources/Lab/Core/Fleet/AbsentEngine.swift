@@ -1,4 +1,5 @@
 import DockerAPI
+import MachineHost
 
 /// Answers for a machine that was created without Docker, as a healthy engine outside of any swarm would.
 struct AbsentEngine: SwarmClient {
@@ -8,7 +9,7 @@ struct AbsentEngine: SwarmClient {
 
     func info() async throws -> SwarmInfo { SwarmInfo(localNodeState: "inactive") }
     func availability() async throws -> String? { "inactive" }
-    func follow(_ changed: @escaping @Sendable () -> Void) async throws { try await Task.sleep(for: .seconds(86400)) }
+    func follow(_ changed: @escaping @Sendable () -> Void) async throws { try await Time.sleep(for: .seconds(86400)) }
 
     func initialize(advertise: String, listen: String, spec: SwarmSpec?) async throws { throw refusal }
     func join(token: String, managers: [String], advertise: String, listen: String) async throws { throw refusal }

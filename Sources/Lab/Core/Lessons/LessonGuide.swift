@@ -1,5 +1,6 @@
 import Foundation
 import LabFile
+import MachineHost
 
 /// Guides a learner through the steps of a lab that is up. Knows no user interface: it publishes a ``LessonView`` after every change and
 /// obeys commands.
@@ -170,7 +171,7 @@ public actor LessonGuide {
             if !isPaused, effort.began == nil { effort.began = Date() }
             var pause = Duration.seconds(3600)
             if !exercise.checks.isEmpty, !isPaused, commands.isEmpty {
-                let start = SuspendingClock.now
+                let start = Instant.now
                 if try await isDone(exercise) {
                     try await finish(step)
                     // The solution may have been typed while the first check ran.
@@ -180,7 +181,7 @@ public actor LessonGuide {
                     if lab.topology.isLight { await saveCheckpoint() }
                     return
                 }
-                pause = max(.seconds(1), runner.pause(afterChecks: .now - start))
+                pause = max(.seconds(1), runner.pause(afterChecks: start.elapsed))
             }
             goesOn = isSkipped
             switch await nextCommand(within: pause) {
@@ -206,7 +207,7 @@ public actor LessonGuide {
         let (runner, number, before) = (runner, number, values)
         let patience = Duration.seconds(stage.unmet == nil || lab.topology.isLight ? 7 : 40)
         let watchdog = Task {
-            try await Task.sleep(for: patience)
+            try await Time.sleep(for: patience)
             stage.unmet = UnmetCheck(
                 reason: .init(expected: "an answer", actual: "there is none"), message: LessonMessage.slowCheck)
         }
@@ -277,7 +278,7 @@ public actor LessonGuide {
     private func doAlone(_ step: Step) async throws {
         if case .stuck = stage.phase, stage.step == number - 1 {} else { begin(.preparing(isSlow: false)) }
         let watchdog = Task {
-            try await Task.sleep(for: .seconds(5))
+            try await Time.sleep(for: .seconds(5))
             if case .preparing = stage.phase { stage.phase = .preparing(isSlow: true) }
         }
         defer { watchdog.cancel() }
@@ -475,7 +476,7 @@ public actor LessonGuide {
     private func nextCommand(within limit: Duration) async -> Command? {
         if commands.isEmpty, !Task.isCancelled {
             let timer = Task {
-                try await Task.sleep(for: limit)
+                try await Time.sleep(for: limit)
                 wake()
             }
             await withTaskCancellationHandler {

@@ -109,10 +109,11 @@ struct RollingUpgrade: Sendable {
     }
 
     private func wait(for failure: String, until holds: ([SwarmTask]) -> Bool) async throws {
-        let deadline = SuspendingClock.now + timeout
+        var polling = Polling(within: timeout, every: .milliseconds(500))
         while !holds(try await ask { try await $0.tasks() }) {
-            guard .now < deadline else { throw LabError("\(failure) within \(timeout.brief): see \(lab.command("status"))") }
-            try await Task.sleep(for: .milliseconds(500))
+            guard try await polling.next() else {
+                throw LabError("\(failure) within \(timeout.brief): see \(lab.command("status"))")
+            }
         }
     }
 
@@ -120,12 +121,14 @@ struct RollingUpgrade: Sendable {
     private func ask<Answer: Sendable>(_ request: @escaping @Sendable (any SwarmClient) async throws -> Answer) async throws
         -> Answer
     {
-        let deadline = SuspendingClock.now + timeout
+        var polling = Polling(within: timeout, every: .milliseconds(500))
         while true {
             do {
                 let swarm = try await lab.fleet.swarm(of: lab.answeringManager(within: .seconds(30)))
                 return try await withTimeout(.seconds(60)) { try await request(swarm) }
-            } catch  where .now < deadline { try await Task.sleep(for: .milliseconds(500)) }
+            } catch {
+                guard try await polling.next() else { throw error }
+            }
         }
     }
 }

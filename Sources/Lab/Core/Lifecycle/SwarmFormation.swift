@@ -23,17 +23,9 @@ struct SwarmFormation: Sendable {
         pause = min(.seconds(1), max(timeout / 20, .milliseconds(5)))
     }
 
-    /// The pauses between requests. They grow, because most changes take less than a second.
-    private struct Pauses {
-        let limit: Duration
-        private var next = Duration.milliseconds(50)
-
-        init(limit: Duration) { self.limit = limit }
-
-        mutating func wait() async throws {
-            try await Task.sleep(for: min(next, limit))
-            next = min(next * 2, limit)
-        }
+    /// Returns pauses that grow, because most changes take less than a second.
+    private func polling(within time: Duration) -> Polling {
+        Polling(within: time, every: pause, beginningWith: .milliseconds(50))
     }
 
     /// The port on which managers accept other nodes.
@@ -106,15 +98,13 @@ struct SwarmFormation: Sendable {
 
     /// Waits for an election if the managers have just started.
     private func inspectMembersWithManager() async throws -> [Member] {
-        let deadline = SuspendingClock.now + min(timeout, electionTime)
-        var pauses = Pauses(limit: pause)
+        var polling = polling(within: min(timeout, electionTime))
         while true {
             let members = try await inspectMembers()
             let isMember = members.contains { $0.machine.role == .manager && $0.info.localNodeState == "active" }
             let isLed = members.contains { $0.info.localNodeState == "active" && $0.info.servesSwarm }
-            if !isMember || isLed || SuspendingClock.now >= deadline { return members }
+            guard isMember, !isLed, try await polling.next() else { return members }
             lab.events(.note("Waiting for the managers to elect a leader"))
-            try await pauses.wait()
         }
     }
 
@@ -141,16 +131,14 @@ struct SwarmFormation: Sendable {
 
     /// Waits until an engine that has just started knows its swarm state.
     private func settledInfo(_ control: any SwarmClient, _ name: String) async throws -> SwarmInfo {
-        let deadline = SuspendingClock.now + min(timeout, .seconds(60))
-        var pauses = Pauses(limit: pause)
+        var polling = polling(within: min(timeout, .seconds(60)))
         while true {
             let info = try await info(control, name)
             let isWaiting =
                 info.localNodeState == "pending"
                 || (info.localNodeState == "active" && info.cluster == nil && info.controlAvailable && info.error.isEmpty)
-            guard isWaiting, SuspendingClock.now < deadline else { return info }
+            guard isWaiting, try await polling.next() else { return info }
             lab.events(.machine(name, "waiting for its swarm state"))
-            try await pauses.wait()
         }
     }
 
@@ -268,14 +256,14 @@ struct SwarmFormation: Sendable {
     ///
     /// - Returns: false if the join has failed. The engine does not retry it.
     private func waitForBackgroundJoin(_ member: Member) async throws -> Bool {
-        let deadline = SuspendingClock.now + timeout
-        while SuspendingClock.now < deadline {
+        var polling = Polling(within: timeout, every: pause)
+        repeat {
             switch try await member.control.info().localNodeState {
             case "active": return true
             case "error", "inactive": return false
-            default: try await Task.sleep(for: pause)
+            default: break
             }
-        }
+        } while try await polling.next()
         // `waitUntilComplete` reports the missing node.
         return true
     }
@@ -287,31 +275,28 @@ struct SwarmFormation: Sendable {
     /// - Parameter replaced: the IDs of the former nodes of machines that have joined again. The swarm may not have missed them yet.
     private func waitUntilComplete(_ leader: Member, replacing replaced: Set<String>) async throws -> [String] {
         var changes: [String] = []
-        let deadline = SuspendingClock.now + timeout
         var announced = ""
-        var pauses = Pauses(limit: pause)
+        var polling = polling(within: timeout)
         while true {
             var nodes: [SwarmNode]
             do { nodes = try await leader.control.nodes() } catch let error as EngineUnreachable {
                 // A busy manager may answer the next request.
-                guard SuspendingClock.now < deadline else { throw error }
-                try await pauses.wait()
+                guard try await polling.next() else { throw error }
                 continue
             }
             for index in nodes.indices where replaced.contains(nodes[index].id) { nodes[index].status.state = "down" }
             changes += try await updateNodes(nodes, leader)
             let problems = lab.topology.members.compactMap { problem(with: $0, nodes) }
             guard !problems.isEmpty else { return changes }
-            guard SuspendingClock.now < deadline else {
+            let waiting = "Waiting: " + problems.joined(separator: "; ")
+            if waiting != announced { lab.events(.note(waiting)) }
+            announced = waiting
+            guard try await polling.next() else {
                 throw LabError(
                     "the swarm is not complete after \(timeout.brief): \(problems.joined(separator: "; "))\n"
                         + "Inspect it with docker-machine ssh \(leader.machine.name) docker node ls and lab logs \(lab.name)"
                 )
             }
-            let waiting = "Waiting: " + problems.joined(separator: "; ")
-            if waiting != announced { lab.events(.note(waiting)) }
-            announced = waiting
-            try await pauses.wait()
         }
     }
 

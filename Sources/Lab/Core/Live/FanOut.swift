@@ -47,7 +47,7 @@ public struct FanOut: Sendable {
     public func answers(to command: String, on machines: [String]) async throws -> [Answer] {
         try await mapConcurrently(machines) { machine in
             var answer = Answer(machine: machine)
-            let start = SuspendingClock.now
+            let start = Instant.now
             do {
                 let result = try await OutputLimit(bytes: OutputLimit.standard).run({ _, _ in }) {
                     try await fleet.run(command, on: machine, input: nil, timeout: timeout, output: $0)
@@ -57,7 +57,7 @@ public struct FanOut: Sendable {
                 try Task.checkCancellation()
                 answer.error = "\(error)"
             }
-            answer.seconds = (SuspendingClock.now - start).roundedSeconds
+            answer.seconds = start.elapsed.roundedSeconds
             return answer
         }
     }

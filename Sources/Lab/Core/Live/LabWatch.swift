@@ -1,5 +1,6 @@
 import DockerAPI
 import Foundation
+import MachineHost
 import Synchronization
 
 /// Watches the machines of a lab and their swarm.
@@ -23,14 +24,14 @@ public struct LabWatch: Sendable {
         let bell = Bell()
         var listeners: [String: Task<Void, Never>] = [:]
         defer { for listener in listeners.values { listener.cancel() } }
-        var (lastChange, nextMachines, nextSwarm) = (SuspendingClock.now, SuspendingClock.now, SuspendingClock.now)
-        var pausedUntil = SuspendingClock.now
+        var (lastChange, nextMachines, nextSwarm) = (Instant.now, Instant.now, Instant.now)
+        var pausedUntil = Instant.now
         while true {
             var old = view
-            if SuspendingClock.now >= nextMachines {
-                let start = SuspendingClock.now
+            if Instant.now >= nextMachines {
+                let start = Instant.now
                 try await update(&view)
-                nextMachines = start + max(.milliseconds(500), (SuspendingClock.now - start) * 20)
+                nextMachines = start + max(.milliseconds(500), start.elapsed * 20)
             }
             let running = view.machines.filter { $0.machine?.state == .running }.map(\.name)
             for (name, listener) in listeners where !running.contains(name) {
@@ -45,24 +46,24 @@ public struct LabWatch: Sendable {
                 await publish(view)
             }
             // An emulated manager answers slowly, and needs its processor for other things.
-            if SuspendingClock.now >= pausedUntil, bell.hasRung() || SuspendingClock.now >= nextSwarm {
-                let start = SuspendingClock.now
+            if Instant.now >= pausedUntil, bell.hasRung() || Instant.now >= nextSwarm {
+                let start = Instant.now
                 guard let new = try await withSwarm(view, running) else {
                     nextMachines = .now
                     continue
                 }
                 view = new
-                let rest = (SuspendingClock.now - start) * 5
+                let rest = start.elapsed * 5
                 pausedUntil = .now + (lab.topology.isLight ? min(rest, Self.pause) : rest)
                 let isRestless = view.isChanging || start - lastChange < Self.restlessness
                 nextSwarm =
-                    start + (isRestless ? max(.milliseconds(250), (SuspendingClock.now - start) * 10) : Self.maxSilence)
+                    start + (isRestless ? max(.milliseconds(250), start.elapsed * 10) : Self.maxSilence)
             }
             if view != old {
                 lastChange = .now
                 await publish(view)
             }
-            try await Task.sleep(for: Self.pause)
+            try await Time.sleep(for: Self.pause)
         }
     }
 
@@ -84,7 +85,7 @@ public struct LabWatch: Sendable {
             group.addTask {
                 var new = view
                 while new.machines.map(\.machine?.state) == view.machines.map(\.machine?.state) {
-                    try await Task.sleep(for: .seconds(2))
+                    try await Time.sleep(for: .seconds(2))
                     try await update(&new)
                 }
                 return nil
@@ -150,7 +151,7 @@ public struct LabWatch: Sendable {
             while !Task.isCancelled {
                 try? await lab.fleet.swarm(of: machine).follow { bell.ring() }
                 bell.ring()
-                try? await Task.sleep(for: .seconds(1))
+                try? await Time.sleep(for: .seconds(1))
             }
         }
     }

@@ -1,5 +1,6 @@
 import DockerAPI
 import Foundation
+import MachineHost
 import NIOCore
 import NIOPosix
 
@@ -26,9 +27,9 @@ public struct PortWatch: Sendable {
 
     /// Asks one machine once, with an HTTP request. Any response counts, so that other protocols can be watched, too.
     public func ask(_ address: String) async -> Answer {
-        let (time, start) = (Date(), SuspendingClock.now)
+        let (time, start) = (Date(), Instant.now)
         guard let text = try? await exchange(address) else { return Answer(time: time) }
-        return Answer(time: time, duration: SuspendingClock.now - start, text: text)
+        return Answer(time: time, duration: start.elapsed, text: text)
     }
 
     private func exchange(_ address: String) async throws -> String {

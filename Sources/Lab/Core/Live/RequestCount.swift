@@ -1,3 +1,5 @@
+import MachineHost
+
 /// The requests to published ports during some work.
 struct RequestCount: Sendable, Equatable, CustomStringConvertible {
     var sent = 0
@@ -29,7 +31,7 @@ struct RequestCount: Sendable, Equatable, CustomStringConvertible {
             guard !Task.isCancelled else { return count }
             count.sent += 1
             if answer.duration == nil || answer.errorStatus != nil { count.failed += 1 }
-            try? await Task.sleep(for: .milliseconds(200))
+            try? await Time.sleep(for: .milliseconds(200))
         }
     }
 }

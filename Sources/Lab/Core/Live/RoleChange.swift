@@ -1,4 +1,5 @@
 import LabFile
+import MachineHost
 
 /// Promotes or demotes machines.
 public struct RoleChange: Sendable {
@@ -37,15 +38,14 @@ public struct RoleChange: Sendable {
         }
         let control = try await lab.fleet.swarm(of: manager.name)
         try await control.updateNode(node.id) { [role] in $0.role = role.rawValue }
-        let deadline = SuspendingClock.now + timeout
-        while SuspendingClock.now < deadline {
+        var polling = Polling(within: timeout, every: .milliseconds(500))
+        repeat {
             let now = try await control.nodes().first { $0.id == node.id }
             if (now?.isReachableManager ?? false) == (role == .manager) {
                 return role == .manager
                     ? "Node \(machine) promoted to a manager in the swarm." : "Manager \(machine) demoted in the swarm."
             }
-            try await Task.sleep(for: .milliseconds(500))
-        }
+        } while try await polling.next()
         throw LabError("the swarm accepted the change, but node \(machine) is still no \(role.rawValue) after \(timeout.brief)")
     }
 }

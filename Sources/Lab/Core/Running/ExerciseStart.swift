@@ -1,7 +1,7 @@
 import Foundation
 import LabFile
 
-/// The state of the machines before an exercise, to which ``SolutionTrials`` return.
+/// The state of the machines before an exercise, to which an ``ExerciseTest`` returns.
 ///
 /// Commands that only change the swarm's objects and the user's files are taken back in place. All others need a ``LessonUndo``.
 struct ExerciseStart {
@@ -11,7 +11,7 @@ struct ExerciseStart {
     /// The number of the exercise's step.
     let number: Int
     private var hasCheckpoint = false
-    /// The machine that has saved its objects and files for the current trial.
+    /// The machine that has saved its objects and files for the current attempt.
     private var savedOn: String?
 
     private var lab: Workspace { runner.lab }
@@ -21,17 +21,17 @@ struct ExerciseStart {
     }
 
     /// - Throws: ``StepError``, or `CancellationError`.
-    mutating func save(before trial: Step) async throws {
+    mutating func save(before attempt: Step) async throws {
         if !hasCheckpoint, !lab.topology.isLight || lab.topology.isRestartable(after: number - 1) {
             try await runner.createCheckpoint(before: number, values)
         }
         (hasCheckpoint, savedOn) = (true, nil)
-        if case .machine(let name) = trial.place, await ask(name, to: "save") { savedOn = name }
+        if case .machine(let name) = attempt.place, await ask(name, to: "save") { savedOn = name }
     }
 
     /// Returns true if a command that has failed has left everything as it was.
-    func isUnchanged(byFailed trial: Step) async -> Bool {
-        guard case .run(let text, _) = trial.action, case let outline = CommandOutline(text) else { return false }
+    func isUnchanged(byFailed attempt: Step) async -> Bool {
+        guard case .run(let text, _) = attempt.action, case let outline = CommandOutline(text) else { return false }
         guard savedOn != nil else { return outline.isSimple }
         return outline.isSimple || outline.changesOnlyObjectsAndFiles ? await isUnchanged() : false
     }
@@ -42,9 +42,9 @@ struct ExerciseStart {
         return await ask(savedOn, to: "compare")
     }
 
-    /// Returns false if the trial needs ``undo(fallsBack:)``. A service then has the trial's spec as its previous one.
-    func restoreInPlace(after trial: Step) async -> Bool {
-        guard case .run(let text, _) = trial.action, CommandOutline(text).changesOnlyObjectsAndFiles, let savedOn else {
+    /// Returns false if the attempt needs ``undo(fallsBack:)``. A service then has the attempt's spec as its previous one.
+    func restoreInPlace(after attempt: Step) async -> Bool {
+        guard case .run(let text, _) = attempt.action, CommandOutline(text).changesOnlyObjectsAndFiles, let savedOn else {
             return false
         }
         return await ask(savedOn, to: "restore")

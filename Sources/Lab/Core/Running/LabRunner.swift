@@ -1,5 +1,6 @@
 import Foundation
 import LabFile
+import MachineHost
 
 /// Runs the steps of a lab that is up.
 public struct LabRunner: Sendable {
@@ -55,8 +56,7 @@ public struct LabRunner: Sendable {
     ///
     /// - Throws: an error if the run cannot start.
     public func run() async throws -> RunReport {
-        let clock = SuspendingClock()
-        let start = clock.now
+        let start = Instant.now
         let deadline = options.timeout.map { start + $0 }
         let (topology, events) = (lab.topology, lab.events)
         let done = options.from?.progress
@@ -93,7 +93,7 @@ public struct LabRunner: Sendable {
             }
             if number <= done?.step ?? 0 {
                 result.verdict = .skipped("before checkpoint \"\(options.from?.name ?? "")\"")
-            } else if let deadline, clock.now >= deadline, skipReason == nil, let timeout = options.timeout {
+            } else if let deadline, Instant.now >= deadline, skipReason == nil, let timeout = options.timeout {
                 result.verdict = .error("the run timed out after \(timeout.brief)")
                 skipReason = "the run timed out"
             } else if let skipReason {
@@ -102,13 +102,13 @@ public struct LabRunner: Sendable {
                 result.verdict = .skipped("not selected")
             } else {
                 events(.stepStarted(number: number, of: steps.count, name: secrets.masking(step.name)))
-                let began = clock.now
+                let began = Instant.now
                 var misjudged: [Mismatch] = []
                 do {
                     if isTest, scriptStart == nil { scriptStart = ScriptStart(after: runner, values) }
                     if let command = options.command, let position = scriptStart?.position {
                         (result.exitStatus, result.verdict) = try await command.run(on: lab, at: position, until: deadline)
-                        (result.command, result.tries, result.duration) = (command.text, 1, clock.now - began)
+                        (result.command, result.tries, result.duration) = (command.text, 1, began.elapsed)
                     } else {
                         if let session = try await scriptStart?.session(isLast: number == steps.count) {
                             runner = StepRunner(lab: lab, session: session, deadline: deadline)
@@ -124,11 +124,11 @@ public struct LabRunner: Sendable {
                     if createsMachines, case .run(_, on: .host) = step.action { try await PeerLogins(lab).update() }
                 } catch let error where !(error is CancellationError) && !Task.isCancelled {
                     result.verdict = .error("\(error)")
-                    result.duration = clock.now - began
+                    result.duration = began.elapsed
                 } catch {
                     report.interrupted = true
                     result.verdict = .error("interrupted")
-                    result.duration = clock.now - began
+                    result.duration = began.elapsed
                     skipReason = Self.interrupted
                 }
                 if result.hasFailed, skipReason == nil {
@@ -158,7 +158,7 @@ public struct LabRunner: Sendable {
         }
         writing?.cancel()
         await writing?.value
-        report.duration = clock.now - start
+        report.duration = start.elapsed
         return report
     }
 
@@ -173,28 +173,28 @@ public struct LabRunner: Sendable {
         try step.names.contains { try options.variants?.matches($0) == true }
     }
 
-    /// Runs a step, after the trials of its checks.
+    /// Runs a step, after the test of its checks.
     ///
-    /// Sets `misjudged` to ``SolutionTrials/misjudged``, also if it throws.
+    /// Sets `misjudged` to ``ExerciseTest/misjudged``, also if it throws.
     private func prove(
         _ step: Step, number: Int, _ runner: inout StepRunner, _ values: inout [String: String], _ misjudged: inout [Mismatch]
     ) async throws -> StepResult {
-        let began = SuspendingClock.now
+        let began = Instant.now
         if options.triesUndo { try await tryUndo(before: step, number: number, &runner, &values) }
         // Parts of an earlier run may have done a selected step already.
-        if options.only == nil, var trials = SolutionTrials(of: step, at: .init(number: number, runner: runner, values: values)) {
-            defer { (runner, values, misjudged) = (trials.start.runner, trials.start.values, trials.misjudged) }
-            var flaw = try await trials.earlyTick()
-            if flaw == nil, options.makesMistakes { try await trials.tryAlternatives() }
-            if flaw == nil, try triesVariants(of: step) { try await trials.tryVariants() }
-            if flaw == nil, options.makesMistakes { flaw = try await trials.misjudgedMistake() }
+        if options.only == nil, var test = ExerciseTest(of: step, at: .init(number: number, runner: runner, values: values)) {
+            defer { (runner, values, misjudged) = (test.start.runner, test.start.values, test.misjudged) }
+            var flaw = try await test.earlyTick()
+            if flaw == nil, options.makesMistakes { try await test.tryAlternatives() }
+            if flaw == nil, try triesVariants(of: step) { try await test.tryVariants() }
+            if flaw == nil, options.makesMistakes { flaw = try await test.misjudgedMistake() }
             if let flaw {
                 return StepResult(
-                    number: number, name: step.name, line: step.line, verdict: .failed([flaw]), duration: .now - began)
+                    number: number, name: step.name, line: step.line, verdict: .failed([flaw]), duration: began.elapsed)
             }
         }
         var result = try await runner.complete(step, number: number, values: &values)
-        result.duration = .now - began
+        result.duration = began.elapsed
         return result
     }
 
@@ -212,11 +212,11 @@ public struct LabRunner: Sendable {
                 description: "an undo would replace the learner's work in \"\(work.name)\" by the solution, "
                     + "because light machines are not saved after it: set \"restartable: true\"")
         }
-        let began = SuspendingClock.now
+        let began = Instant.now
         var start = ExerciseStart(number: number, runner: runner, values: values)
         try await start.undo(fallsBack: false)
         (runner, values) = (start.runner, start.values)
-        lab.events(.note("The undo in \"\(step.name)\" took \((SuspendingClock.now - began).brief)"))
+        lab.events(.note("The undo in \"\(step.name)\" took \(began.elapsed.brief)"))
     }
 
     /// - Throws: `CancellationError` only.
@@ -244,7 +244,7 @@ extension StepResult {
 }
 
 extension StepResult.Verdict {
-    /// Returns the verdict of a step whose trials were misjudged before. They are often the cause of a later error.
+    /// Returns the verdict of a step whose checks have misjudged an attempt before. That is often the cause of a later error.
     fileprivate func after(_ misjudged: [Mismatch]) -> Self {
         guard !misjudged.isEmpty else { return self }
         return switch self {

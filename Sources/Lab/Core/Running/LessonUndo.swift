@@ -78,8 +78,8 @@ package struct LessonUndo {
 
     /// Waits until the swarm has replaced the tasks that a restart of all machines has ended. Some may never start.
     private func waitForTasks(startedAfter restart: Date) async throws {
-        let deadline = SuspendingClock.now + .seconds(30)
-        while SuspendingClock.now < deadline, let sample = await SwarmSample(of: lab) {
+        var polling = Polling(within: .seconds(30), every: .milliseconds(500))
+        while let sample = await SwarmSample(of: lab) {
             let hasFormerTask = sample.tasks.contains { task in
                 task.desiredState == "running" && task.status.state == "running"
                     && Double(task.status.timestamp?.nanoseconds ?? 0) / 1e9 < restart.timeIntervalSince1970
@@ -87,8 +87,7 @@ package struct LessonUndo {
             // A paused update starts its broken task again and again.
             let paused = sample.services.filter { $0.updateStatus?.state == "paused" }
             let others = sample.tasks.filter { task in !paused.contains { $0.id == task.serviceID } }
-            guard hasFormerTask || others.contains(where: \.isUnderway) else { return }
-            try await Task.sleep(for: .milliseconds(500))
+            guard hasFormerTask || others.contains(where: \.isUnderway), try await polling.next() else { return }
         }
     }
 

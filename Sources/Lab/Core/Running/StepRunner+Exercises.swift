@@ -1,18 +1,19 @@
 import LabFile
+import MachineHost
 
 extension StepRunner {
     /// Runs a step and waits until the checks for learners hold, if it has any.
     ///
     /// - Throws: `CancellationError` only.
     func complete(_ step: Step, number: Int, values: inout [String: String]) async throws -> StepResult {
-        let start = SuspendingClock.now
+        let start = Instant.now
         var result = try await run(step, number: number, values: &values)
         guard result.verdict == .passed, let checks = step.exercise?.checks, !checks.isEmpty else { return result }
         let limit = step.until?.within ?? step.timeout
         if let reason = try await poll(checks, number: number, values: &values, within: limit) {
             result.verdict = .failed([reason])
         }
-        result.duration = SuspendingClock.now - start
+        result.duration = start.elapsed
         return result
     }
 
@@ -24,12 +25,12 @@ extension StepRunner {
         _ checks: [Check], number: Int, values: inout [String: String], within limit: Duration,
         complaint: (UnmetCheck?) async -> Mismatch? = { $0?.reason }
     ) async throws -> Mismatch? {
-        let deadline = SuspendingClock.now + limit
-        var began = SuspendingClock.now
+        var polling = Polling(within: limit, every: .milliseconds(500))
+        var began = Instant.now
         while let reason = await complaint(try await obstacleToDone(checks, number: number, values: &values)) {
-            guard SuspendingClock.now < deadline, !isOver else { return reason }
+            guard !polling.hasExpired, !isOver else { return reason }
             events(.stepRetrying(number: number, reason))
-            try await Task.sleep(for: max(.milliseconds(500), min(pause(afterChecks: .now - began), deadline - .now)))
+            guard try await polling.next(pausingAtLeast: pause(afterChecks: began.elapsed)) else { return reason }
             began = .now
         }
         return nil

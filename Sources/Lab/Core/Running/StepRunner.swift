@@ -1,6 +1,7 @@
 import Foundation
 import LabCompose
 import LabFile
+import MachineHost
 import Synchronization
 
 /// The reason why a step could not run.
@@ -13,7 +14,7 @@ struct StepRunner: Sendable {
     let lab: Workspace
     let session: HostSession
     /// The deadline of the whole run.
-    let deadline: SuspendingClock.Instant?
+    let deadline: Instant?
     /// True while the runner does the checks of an exercise, which must not change the learner's session.
     var isObserver = false
     /// True if the steps have followed each other without a learner or an undo between them.
@@ -42,41 +43,38 @@ struct StepRunner: Sendable {
     ///
     /// - Throws: `CancellationError` only.
     func run(_ step: Step, number: Int, values: inout [String: String]) async throws -> StepResult {
-        let clock = SuspendingClock()
-        let start = clock.now
-        let retryDeadline = step.until.map { start + $0.within }
+        let start = Instant.now
+        var polling = Polling(within: step.until?.within ?? .zero, every: step.until?.every ?? .zero)
         var tries = 0
         var last = Attempt()
         while true {
             tries += 1
-            let began = clock.now
+            let began = Instant.now
             let (attempt, captured) = try await tryOnce(step, number, values, before: last)
             last = attempt
             let holds = attempt.mismatches.isEmpty && attempt.error == nil
             if holds {
                 values.merge(captured) { $1 }
-            } else if let until = step.until, let retryDeadline, clock.now < retryDeadline, !isOver {
+            } else if !polling.hasExpired, !isOver {
                 let reason =
                     attempt.mismatches.first ?? Mismatch(expected: "the step to run", actual: attempt.error ?? "it did not")
                 events(.stepRetrying(number: number, reason))
-                var interval = until.every
-                if case .examine = step.action { interval = max(interval, pause(afterChecks: clock.now - began)) }
-                try await Task.sleep(for: min(interval, max(retryDeadline - clock.now, .milliseconds(1))))
-                continue
+                let rest = if case .examine = step.action { pause(afterChecks: began.elapsed) } else { Duration.zero }
+                if try await polling.next(pausingAtLeast: rest) { continue }
             }
             var result = StepResult(
-                number: number, name: step.name, line: step.line, verdict: verdict(attempt, step), duration: clock.now - start,
+                number: number, name: step.name, line: step.line, verdict: verdict(attempt, step), duration: start.elapsed,
                 tries: tries, command: attempt.command, output: attempt.outcome.output)
             result.failedCommands = attempt.failedCommands
             return result
         }
     }
 
-    var isOver: Bool { deadline.map { SuspendingClock.now >= $0 } ?? false }
+    var isOver: Bool { deadline.map { Instant.now >= $0 } ?? false }
 
     /// The step's timeout, limited by the deadline of the run.
     func timeout(of step: Step) -> Duration {
-        deadline.map { min(step.timeout, max($0 - SuspendingClock.now, .milliseconds(1))) } ?? step.timeout
+        deadline.map { min(step.timeout, max($0 - Instant.now, .milliseconds(1))) } ?? step.timeout
     }
 
     private func verdict(_ attempt: Attempt, _ step: Step) -> StepResult.Verdict {
@@ -156,7 +154,7 @@ struct StepRunner: Sendable {
         switch step.action {
         case .check, .examine: break
         case .type(let commands): try await type(commands, step, fill, &attempt)
-        case .wait(let duration): try await Task.sleep(for: duration)
+        case .wait(let duration): try await Time.sleep(for: duration)
         case .checkpoint(let name):
             attempt.command = "lab checkpoint \(topology.name) \(name)"
             // Replaces a checkpoint of an earlier run.
@@ -207,7 +205,7 @@ struct StepRunner: Sendable {
             let input = try step.input.map { Data(try fill($0).utf8) }
             let (limit, values) = (OutputLimit(bytes: Self.maxOutput), step.isScript ? lab.values(at: progress) : nil)
             for run in 0..<step.repetition.times {
-                if run > 0, step.repetition.every > .zero { try await Task.sleep(for: step.repetition.every) }
+                if run > 0, step.repetition.every > .zero { try await Time.sleep(for: step.repetition.every) }
                 guard try await runOnce(command, place, input, step, limit, values, &attempt) else { return }
             }
             return

@@ -46,7 +46,7 @@ public struct TestCommand: Sendable {
     ///
     /// - Parameter position: the end of the steps.
     /// - Throws: ``StepError``, or `CancellationError`.
-    func run(on lab: Workspace, at position: Checkpoint.Progress, until deadline: SuspendingClock.Instant?) async throws -> (
+    func run(on lab: Workspace, at position: Checkpoint.Progress, until deadline: Instant?) async throws -> (
         status: Int32, verdict: StepResult.Verdict
     ) {
         do {
@@ -75,7 +75,7 @@ public struct TestCommand: Sendable {
     /// The command stays in this program's process group, so that the terminal's Ctrl-C and Ctrl-Z reach both.
     ///
     /// - Returns: nil after the deadline.
-    private func execute(in environment: [String: String], as run: CommandRun, until deadline: SuspendingClock.Instant?)
+    private func execute(in environment: [String: String], as run: CommandRun, until deadline: Instant?)
         async throws -> Int32?
     {
         let redirection = printsToErrors ? ["bash", "-c", #"exec "$@" >&2"#, "bash"] : []
@@ -87,7 +87,7 @@ public struct TestCommand: Sendable {
         }
         let timer = Task.detached {
             guard let deadline else { return }
-            try await Task.sleep(until: deadline, clock: .suspending)
+            try await Time.sleep(until: deadline)
             ending.finish()
         }
         defer { timer.cancel() }

@@ -1,4 +1,5 @@
 import Foundation
+import MachineHost
 import Synchronization
 
 /// The numbered values that a store has acknowledged. A write that has failed or timed out may be stored or not, and is not recorded.
@@ -49,7 +50,7 @@ package final class WriteLog: Sendable {
                     fail(result.complaint)
                 }
             } catch { fail("\(error)") }
-            try? await Task.sleep(for: pause)
+            try? await Time.sleep(for: pause)
         }
     }
 

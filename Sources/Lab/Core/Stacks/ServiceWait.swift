@@ -1,6 +1,7 @@
 import DockerAPI
 import Foundation
 import LabFile
+import MachineHost
 import Processes
 
 /// Watches services until they run steadily, and checks that they run the builds that were loaded for the lab.
@@ -14,14 +15,14 @@ public struct ServiceWait {
 
     private let lab: Workspace
     private let selection: Selection
-    private let deadline: SuspendingClock.Instant
+    private let deadline: Instant
     /// False if tasks count as soon as they run, because the same services have proved that they stay.
     package var hasProbation = true
     /// Values to mask in the output of failed tasks, besides the lab's secrets and those in the services' environments.
     package var secrets = Secrets()
     private var manager: String?
     /// The instants at which tasks were first seen running, by their IDs.
-    private var starts: [String: SuspendingClock.Instant] = [:]
+    private var starts: [String: Instant] = [:]
 
     /// The label with the name of the stack.
     static let stackLabel = "com.docker.stack.namespace"
@@ -48,7 +49,7 @@ public struct ServiceWait {
                 if progress != shown { lab.events(.note("Services: \(progress)")) }
                 shown = progress
             }
-            try await Task.sleep(for: .milliseconds(500))
+            try await Time.sleep(for: .milliseconds(500))
         }
     }
 
@@ -71,7 +72,7 @@ public struct ServiceWait {
     private mutating func judge(_ sample: SwarmSample, machines: [FleetMachine]) -> StackStatus {
         // Managers take up to 15 s to notice a power failure.
         let off = machines.filter { $0.state == .stopped }.map(\.name)
-        let (now, lost) = (SuspendingClock.now, Set(sample.nodes.filter { !$0.isReady || off.contains($0.hostname) }.map(\.id)))
+        let (now, lost) = (Instant.now, Set(sample.nodes.filter { !$0.isReady || off.contains($0.hostname) }.map(\.id)))
         let tasks = sample.tasks.filter { !lost.contains($0.nodeID ?? "") }
         for task in tasks where task.status.state == "running" && starts[task.id] == nil { starts[task.id] = now }
         var (services, replicas, missing) = ([SwarmService](), [String: Int](), [StackStatus.Service]())

@@ -1,5 +1,6 @@
 import Foundation
 import LabFile
+import MachineHost
 
 /// Prevents concurrent commands on the same lab. The kernel releases the lock when the process ends.
 public final class LabLock: Sendable {
@@ -25,13 +26,13 @@ public final class LabLock: Sendable {
     package static func waiting(
         limit: Duration? = nil, report: (LabError) -> Void = { _ in }, for lock: () throws -> LabLock
     ) async throws -> LabLock {
-        let start = SuspendingClock.now
+        var polling = Polling(within: limit ?? .seconds(Int32.max), every: .milliseconds(50))
         var attempts = 0
         while true {
-            do { return try lock() } catch let error as LabError where limit.map({ .now < start + $0 }) ?? true {
+            do { return try lock() } catch let error as LabError where !polling.hasExpired {
                 if attempts.isMultiple(of: 10) { report(error) }
                 attempts += 1
-                try await Task.sleep(for: .milliseconds(50))
+                guard try await polling.next() else { throw error }
             }
         }
     }

@@ -1,3 +1,4 @@
+import MachineHost
 import Synchronization
 
 /// A list that concurrent tasks append to.
@@ -17,7 +18,7 @@ package func withTimeout<Value: Sendable>(
     try await withThrowingTaskGroup(of: Value?.self) { group in
         group.addTask { try await body() }
         group.addTask {
-            try await Task.sleep(for: limit)
+            try await Time.sleep(for: limit)
             return nil
         }
         defer { group.cancelAll() }

@@ -2,7 +2,7 @@ import MachineModel
 
 /// Syntax rules for names in lab files.
 public enum Names {
-    static let labRule =
+    package static let labRule =
         "a lab name consists of lower-case letters, digits and hyphens, begins with a letter or digit, and has at most 63 characters"
     static let machineRule =
         "a machine name consists of letters, digits, hyphens and dots, begins with a letter or digit, and has at most 63 characters"

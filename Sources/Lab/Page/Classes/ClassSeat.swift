@@ -1,6 +1,7 @@
 import Foundation
 import LabClasses
 import LabCore
+import MachineHost
 
 /// One student of a class: the lab, the page, and everybody who looks at it.
 actor ClassSeat {
@@ -241,7 +242,7 @@ actor ClassSeat {
 
     /// Waits after a failure.
     private func waitForCommand() async {
-        let waiting = Task { try await Task.sleep(for: .seconds(86400)) }
+        let waiting = Task { try await Time.sleep(for: .seconds(86400)) }
         work = waiting
         _ = await withTaskCancellationHandler {
             await waiting.result

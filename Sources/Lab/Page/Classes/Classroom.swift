@@ -2,6 +2,7 @@ import Foundation
 import LabClasses
 import LabCore
 import LabFile
+import MachineHost
 import NIOCore
 
 /// The students of a class on this host: keeps their labs as the roster wants them, and serves their pages.
@@ -145,7 +146,7 @@ public actor Classroom {
                 }
             } catch { log("\(error)") }
             await report()
-            try await Task.sleep(for: .seconds(1))
+            try await Time.sleep(for: .seconds(1))
         }
     }
 
@@ -211,7 +212,7 @@ public actor Classroom {
                     log("\(instance): removed")
                     return finishRemoval(of: instance)
                 } catch { log("\(instance) cannot be removed yet: \(error)") }
-                try? await Task.sleep(for: .seconds(10))
+                try? await Time.sleep(for: .seconds(10))
             }
         }
     }
@@ -264,7 +265,7 @@ public actor Classroom {
     private func serveStudents() async throws {
         while true {
             guard let settings = roster else {
-                try await Task.sleep(for: .milliseconds(100))
+                try await Time.sleep(for: .milliseconds(100))
                 continue
             }
             try await withThrowingTaskGroup(of: Void.self) { group in
@@ -281,7 +282,7 @@ public actor Classroom {
         while roster.map({
             $0.address == old.address && $0.port == old.port && $0.certificate == old.certificate
                 && $0.certificateKey == old.certificateKey && $0.publicName == old.publicName
-        }) ?? true { try await Task.sleep(for: .seconds(1)) }
+        }) ?? true { try await Time.sleep(for: .seconds(1)) }
     }
 
     private func serveStudents(_ roster: ClassRoster) async throws {
@@ -346,7 +347,7 @@ public actor Classroom {
         if let found = await findStudent(entry, id) { return found }
         guard !entry.key.isEmpty else { return .unknownKey }
         // Guessing does not pay. A student who comes from another host may be earlier than the new roster.
-        try? await Task.sleep(for: .seconds(1))
+        try? await Time.sleep(for: .seconds(1))
         return await findStudent(entry, id) ?? .unknownKey
     }
 
@@ -362,7 +363,7 @@ public actor Classroom {
 
     func admitTrainer(_ entry: PageRequest.Entry, _ id: UUID) async -> PageEntrance {
         guard let roster, ClassKey.areEqual(entry.key, roster.trainerKey) else {
-            if !entry.key.isEmpty { try? await Task.sleep(for: .seconds(1)) }
+            if !entry.key.isEmpty { try? await Time.sleep(for: .seconds(1)) }
             return .unknownKey
         }
         if let number = entry.student {

@@ -1,5 +1,6 @@
 import Foundation
 import LabFile
+import MachineHost
 
 /// A request that clients send to a service again and again.
 struct Probe: Sendable, Hashable {
@@ -54,10 +55,10 @@ extension Probe {
     /// Sends one request to the first node, or for a port on the host to the first one that listens.
     func ask(_ addresses: [String], timeout: Duration) async -> Answer {
         for address in addresses.prefix(port.isOnHost ? addresses.count : 1) {
-            guard let connection = try? await ProbeConnection(to: address, for: self, timeout: timeout) else { continue }
+            guard let connection = try? await connect(to: address, timeout: timeout) else { continue }
             defer { connection.close() }
             do {
-                guard scheme == .tcp else { return .response(try await connection.request()) }
+                guard scheme == .tcp else { return .response(try await connection.request(keepsAlive: false, pause: .zero)) }
                 try await connection.checkOpen()
                 return .open
             } catch { return .none }
@@ -66,15 +67,16 @@ extension Probe {
     }
 
     /// Returns true as soon as a request gets a good answer, and false if none does until the deadline.
-    func succeeds(_ addresses: [String], timeout: Duration, until deadline: SuspendingClock.Instant) async throws -> Bool {
-        while true {
+    func succeeds(_ addresses: [String], timeout: Duration, until deadline: Instant) async throws -> Bool {
+        var polling = Polling(until: deadline, every: .milliseconds(300))
+        repeat {
             switch await ask(addresses, timeout: timeout) {
             case .open: return true
             case .response(let response) where accepts(status: response.status): return true
-            default: guard .now < deadline else { return false }
+            default: break
             }
-            try await Task.sleep(for: .milliseconds(300))
-        }
+        } while try await polling.next()
+        return false
     }
 }
 

@@ -1,4 +1,5 @@
 import Foundation
+import MachineHost
 import NIOCore
 import NIOHTTP1
 import NIOPosix
@@ -6,7 +7,7 @@ import NIOSSL
 import Synchronization
 
 /// A client's connection to a published port of one node.
-struct ProbeConnection: Sendable {
+struct ProbeConnection: ProbeClient {
     struct Response: Sendable, Equatable {
         let status: Int
         let location: String?
@@ -40,7 +41,6 @@ struct ProbeConnection: Sendable {
         return try NIOSSLContext(configuration: configuration)
     }
 
-    /// - Parameter timeout: for connecting, and for each response.
     init(to address: String, for probe: Probe, timeout: Duration) async throws(Failure) {
         (self.probe, self.address, self.timeout) = (probe, address, timeout)
         let greeting = GreetingReader()
@@ -70,9 +70,6 @@ struct ProbeConnection: Sendable {
 
     func close() { channel.close(promise: nil) }
 
-    /// Sends a request, and reads the response.
-    ///
-    /// - Parameter pause: the time before the last bytes of the request, as from a client with a bad connection.
     func request(keepsAlive: Bool = false, pause: Duration = .zero) async throws(Failure) -> Response {
         var headers: HTTPHeaders = [
             "Host": probe.host ?? "\(address):\(probe.port.number)", "User-Agent": "lab", "Accept": "*/*",
@@ -100,9 +97,8 @@ struct ProbeConnection: Sendable {
         }
     }
 
-    /// Waits a moment for a proxy without a server to close the connection.
     func checkOpen() async throws(Failure) {
-        try? await Task.sleep(for: .milliseconds(100))
+        try? await Time.sleep(for: .milliseconds(100))
         guard channel.isActive || greeting.hasGreeted.load(ordering: .acquiring) else { throw .closed }
     }
 }

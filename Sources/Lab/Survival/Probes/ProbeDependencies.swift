@@ -65,7 +65,7 @@ struct ProbeDependencies {
     }
 
     private func answering(_ indices: [Int], of probes: [Probe], within time: Duration) async throws -> [Int] {
-        let (deadline, addresses, timeout) = (SuspendingClock.now + time, addresses, timeout)
+        let (deadline, addresses, timeout) = (Instant.now + time, addresses, timeout)
         return try await mapConcurrently(indices) {
             try await probes[$0].succeeds(addresses, timeout: timeout, until: deadline) ? $0 : nil
         }.compactMap(\.self)

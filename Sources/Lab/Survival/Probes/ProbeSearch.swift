@@ -61,10 +61,10 @@ struct ProbeSearch: Sendable {
     /// - Throws: ``LabError`` if a wish names a port that is not published, or gets no good answer.
     /// - Returns: also the time until the last server answered.
     func run(wishes: [ProbeWish]) async throws -> (probes: [Probe], blindSpots: [BlindSpot], delay: Duration) {
-        let start = SuspendingClock.now
+        let start = Instant.now
         var probes: [Probe] = []
         for wish in wishes { probes.append(try await fulfil(wish)) }
-        var delay = SuspendingClock.now - start
+        var delay = start.elapsed
         let wished = probes
         let searches = services.filter { service in !wished.contains { $0.service == service.name } }.flatMap(candidates)
         let results = try await mapConcurrently(searches) { try await first(of: $0) }
@@ -138,11 +138,11 @@ struct ProbeSearch: Sendable {
 
     /// Returns the first candidate with a good answer, and waits for servers that are starting.
     private func first(of candidates: [Probe], isWished: Bool = false) async throws -> Result {
-        let start = SuspendingClock.now
+        let start = Instant.now
         let deadline = start + startTime
         var openAfter: Duration?
         while true {
-            let delay = SuspendingClock.now - start
+            let delay = start.elapsed
             var spot: BlindSpot?
             // A port that speaks HTTP is no plain TCP port, whatever its status.
             for var probe in candidates where probe.scheme != .tcp || spot == nil {
@@ -172,7 +172,7 @@ struct ProbeSearch: Sendable {
                     spot ?? BlindSpot(service: candidates[0].service, reason: "port \(candidates[0].port.number) does not answer")
                 )
             }
-            try await Task.sleep(for: .milliseconds(500))
+            try await Time.sleep(for: .milliseconds(500))
         }
     }
 

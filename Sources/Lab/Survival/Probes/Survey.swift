@@ -98,7 +98,7 @@ extension Survey {
 
     /// Returns the probes that another release answers. It may lack a port or a page.
     func answering(_ probes: [Probe], in sample: SwarmSample, at addresses: [String]) async throws -> [Probe] {
-        let (published, deadline) = (ProbeSearch.ports(of: sample.services).map(\.number), SuspendingClock.now + patience)
+        let (published, deadline) = (ProbeSearch.ports(of: sample.services).map(\.number), Instant.now + patience)
         return try await mapConcurrently(probes.filter { published.contains($0.port.number) }) {
             try await $0.succeeds(addresses, timeout: requestTimeout, until: deadline) ? $0 : nil
         }.compactMap(\.self)

@@ -1,4 +1,5 @@
 import LabFile
+import MachineHost
 import Synchronization
 
 /// Sends the requests of a trial at a steady rate, through all living nodes, as a load balancer in front of the swarm would.
@@ -19,7 +20,7 @@ final class Traffic: Sendable {
     /// The time after which a request has failed.
     let timeout: Duration
     private let nodes: [(name: String, address: String)]
-    private let origin = SuspendingClock.now
+    private let origin = Instant.now
     private let state = Mutex(State())
 
     /// Longer than the two seconds between a task's removal from the load balancer and its stop signal.
@@ -36,7 +37,7 @@ final class Traffic: Sendable {
     }
 
     /// The seconds since this traffic was created, which is the clock of a trial.
-    var now: Double { (SuspendingClock.now - origin).seconds }
+    var now: Double { origin.elapsed.seconds }
     var requests: [Request] { state.withLock { $0.requests } }
 
     /// Stops asking a node. Its open requests do not count, because a load balancer would repeat them.
@@ -61,7 +62,7 @@ final class Traffic: Sendable {
     /// Waits until each request that has been sent so far has a result.
     func waitForOpenRequests() async throws {
         let time = now
-        while state.withLock({ $0.open.contains { $0 <= time } }) { try await Task.sleep(for: Self.interval) }
+        while state.withLock({ $0.open.contains { $0 <= time } }) { try await Time.sleep(for: Self.interval) }
     }
 
     /// Sends requests until `work` has ended. Those that are still open then do not count.
@@ -88,11 +89,11 @@ final class Traffic: Sendable {
     /// Begins requests without waiting for earlier ones, as independent clients do.
     private func repeatRequests(of probe: Int, as client: Request.Client, every interval: Duration) async {
         await withDiscardingTaskGroup { group in
-            var (turn, next) = (0, SuspendingClock.now)
+            var (turn, next) = (0, Instant.now)
             while !Task.isCancelled {
                 group.addTask { [turn] in await self.ask(probe, as: client, turn: turn)?.close() }
                 (turn, next) = (turn + 1, max(next + interval, .now))
-                try? await Task.sleep(until: next, clock: .suspending)
+                try? await Time.sleep(until: next)
             }
         }
     }
@@ -103,13 +104,13 @@ final class Traffic: Sendable {
         while !Task.isCancelled {
             if let link = kept, state.withLock({ $0.lost.contains(link.node) }) { kept.take()?.close() }
             kept = await ask(probe, as: .kept, turn: turn, over: kept)
-            try? await Task.sleep(for: interval)
+            try? await Time.sleep(for: interval)
         }
     }
 
     private struct Link {
         let node: String
-        let connection: ProbeConnection
+        let connection: any ProbeClient
 
         func close() { connection.close() }
     }
@@ -129,7 +130,7 @@ final class Traffic: Sendable {
                 node = candidate.name
                 do throws(ProbeConnection.Failure) {
                     link = Link(
-                        node: node, connection: try await ProbeConnection(to: candidate.address, for: probe, timeout: timeout))
+                        node: node, connection: try await probe.connect(to: candidate.address, timeout: timeout))
                 } catch { if position == candidates.count - 1 { throw error } }
             }
             if let connection = link?.connection, probe.scheme == .tcp {

@@ -12,10 +12,11 @@ struct Surveyor {
     private var survey: Survey
     private var readOnlyStores: [Survey.Store] = []
 
-    /// - Parameter status: says that all services run.
-    init(of lab: Workspace, services: [ServiceOutline], status: StackStatus, options: SurvivalOptions) {
-        (self.lab, self.options) = (lab, options)
-        let lasting = Set(status.services.filter { !$0.hasFinished && $0.running > 0 }.map(\.name))
+    /// - Parameter deployment: one in which all services run.
+    init(of deployment: Deployment, services: [ServiceOutline], options: SurvivalOptions) {
+        lab = deployment.lab
+        self.options = options
+        let lasting = Set(deployment.status.services.filter { !$0.hasFinished && $0.running > 0 }.map(\.name))
         survey = Survey(services: services.filter { !$0.isJob && lasting.contains($0.fullName) })
         survey.notes = services.filter { $0.isJob || !lasting.contains($0.fullName) }.map {
             "\($0.name) does not keep running, so it has no trials"
@@ -55,7 +56,7 @@ struct Surveyor {
 
     /// Waits until the servers of images with ports listen. A database may take as long as any start.
     private mutating func waitForServers() async throws {
-        let start = SuspendingClock.now
+        let start = Instant.now
         var (waiting, delay) = (survey.services.filter(\.runsOwnServer), Duration.zero)
         var isFirstRound = true
         while let first = waiting.first {
@@ -66,13 +67,13 @@ struct Surveyor {
                 if let container = sample.containers(of: service.fullName).first { scan = try? await inside.scan(container) }
                 let isDatabase = Database.allCases.contains { scan?.exposed.contains($0.port) == true }
                 let limit = isDatabase ? options.timeout : min(options.timeout, survey.requestTimeout * 30)
-                if scan?.listeners.isEmpty == false, !isFirstRound { delay = .now - start }
+                if scan?.listeners.isEmpty == false, !isFirstRound { delay = start.elapsed }
                 if scan?.exposed.isEmpty == true || scan?.listeners.isEmpty == false || .now > start + limit {
                     waiting.removeAll { $0.name == service.name }
                 }
             }
             isFirstRound = false
-            if !waiting.isEmpty { try await Task.sleep(for: survey.requestTimeout) }
+            if !waiting.isEmpty { try await Time.sleep(for: survey.requestTimeout) }
         }
         survey.startTime += delay
     }
@@ -97,7 +98,7 @@ struct Surveyor {
         for isFinal in [false, true] where !survey.probes.isEmpty {
             let traffic = Traffic(survey.probes, nodes: nodes, timeout: survey.requestTimeout)
             try await traffic.during {
-                try await Task.sleep(for: Traffic.slowness + .seconds(1))
+                try await Time.sleep(for: Traffic.slowness + .seconds(1))
                 try await traffic.waitForOpenRequests()
             }
             let failures = Dictionary(grouping: traffic.requests.filter { $0.failure != nil }, by: \.probe)
@@ -153,11 +154,10 @@ struct Surveyor {
 
     /// Waits for a service that is restarting.
     private func runningContainer(of service: ServiceOutline) async throws -> TaskContainer? {
-        let deadline = SuspendingClock.now + survey.patience + service.restartDelay
-        while .now < deadline {
+        var polling = Polling(within: survey.patience + service.restartDelay, every: .seconds(1))
+        repeat {
             if let container = try await lab.sample().containers(of: service.fullName).first { return container }
-            try await Task.sleep(for: .seconds(1))
-        }
+        } while try await polling.next()
         return nil
     }
 
@@ -166,13 +166,13 @@ struct Surveyor {
         writer.follow(container)
         let writing = Task { await writer.run() }
         defer { writing.cancel() }
-        let deadline = SuspendingClock.now + survey.requestTimeout * 15
+        var polling = Polling(within: survey.requestTimeout * 15, every: .milliseconds(200))
         var isReadOnly: Bool {
             writer.log.lastFailure?.contains(#/READONLY|read-only (transaction|option)|not master|not primary/#) == true
         }
         // All members of a new replica set of MongoDB are read-only until they have voted.
-        while !writer.isAnswering, !isReadOnly || store.kind == .mongo, .now < deadline {
-            try await Task.sleep(for: .milliseconds(200))
+        while !writer.isAnswering, !isReadOnly || store.kind == .mongo {
+            guard try await polling.next() else { break }
         }
         if !writer.isAnswering, isReadOnly { return readOnlyStores.append(store) }
         do {

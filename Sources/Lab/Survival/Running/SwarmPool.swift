@@ -1,6 +1,7 @@
 import LabCompose
 import LabCore
 import LabFile
+import MachineHost
 import Synchronization
 
 /// Gives each trial the next free swarm, and reports the progress.
@@ -16,15 +17,15 @@ final class SwarmPool: Sendable {
         var busyExperiments = 0
     }
 
-    private let idle: AsyncStream<TestSwarm>
-    private let release: AsyncStream<TestSwarm>.Continuation
+    private let idle: AsyncStream<any TrialSwarm>
+    private let release: AsyncStream<any TrialSwarm>.Continuation
     let size: Int
     private let survey: Survey
     private let options: SurvivalOptions
     private let events: LabEvents
     private let progress = Mutex(Progress())
 
-    init(_ swarms: [TestSwarm], survey: Survey, options: SurvivalOptions, events: @escaping LabEvents) {
+    init(_ swarms: [any TrialSwarm], survey: Survey, options: SurvivalOptions, events: @escaping LabEvents) {
         (idle, release) = AsyncStream.makeStream()
         (size, self.survey, self.options, self.events) = (swarms.count, survey, options, events)
         progress.withLock { $0.swarms = swarms.count }
@@ -43,7 +44,7 @@ final class SwarmPool: Sendable {
     func run(_ trial: Trial, with changes: StackOverride = .init()) async throws -> TrialResult {
         var attempts = TrialAttempts(of: trial)
         for await swarm in idle {
-            let (start, name) = (SuspendingClock.now, trial.id + (changes == StackOverride() ? "" : " with changes"))
+            let (start, name) = (Instant.now, trial.id + (changes == StackOverride() ? "" : " with changes"))
             let swarms = progress.withLock { $0.swarms }
             var isRetired = false
             defer { if !isRetired { release.yield(swarm) } }
@@ -59,7 +60,7 @@ final class SwarmPool: Sendable {
                 }
             var result = attempts.result
             report { progress in
-                if isDone { (progress.done, progress.time) = (progress.done + 1, progress.time + (.now - start)) }
+                if isDone { (progress.done, progress.time) = (progress.done + 1, progress.time + start.elapsed) }
                 if isDone, result.isBusy, changes != StackOverride() { progress.busyExperiments += 1 }
                 if let index = progress.atWork.firstIndex(of: name) { progress.atWork.remove(at: index) }
             }
@@ -71,16 +72,14 @@ final class SwarmPool: Sendable {
     }
 
     /// - Returns: also true if the swarm was still at work in the end.
-    private func attempt(_ trial: Trial, with changes: StackOverride, on swarm: TestSwarm) async throws -> (TrialResult, Bool) {
+    private func attempt(_ trial: Trial, with changes: StackOverride, on swarm: any TrialSwarm) async throws -> (
+        TrialResult, Bool
+    ) {
         var hasTimedOut = false
         var (result, load) = try await HostLoad.during {
             do {
                 let deployment = try await swarm.deploy(for: trial, with: changes)
-                if let failed = deployment.status.services.first(where: { !$0.isComplete }) {
-                    let release = deployment.former == nil ? "" : " of the former release"
-                    throw LabError("\(failed.name)\(release) does not start: \(failed.reason ?? "")")
-                }
-                return try await TrialRunner(trial, of: deployment, on: swarm.lab.quiet, survey: survey, options: options).run()
+                return try await TrialRunner(trial, of: deployment, survey: survey, options: options).run()
             } catch {
                 try Task.checkCancellation()
                 await swarm.discard()
@@ -94,7 +93,7 @@ final class SwarmPool: Sendable {
     }
 
     /// Removes a swarm from a busy computer, unless another one has gone since its trial began.
-    private func retire(_ swarm: TestSwarm, among swarms: Int) async -> Bool {
+    private func retire(_ swarm: any TrialSwarm, among swarms: Int) async -> Bool {
         let isRetired = progress.withLock { progress in
             guard progress.swarms == swarms else { return false }
             progress.swarms -= 1

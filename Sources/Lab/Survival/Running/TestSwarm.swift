@@ -6,17 +6,8 @@ import LabFile
 import MachineHost
 import Processes
 
-/// A stack as it runs in a trial.
-struct Deployment: Sendable {
-    let status: StackStatus
-    /// The stack with the changes of the trial, and with the constraints of its layout.
-    let stack: Stack
-    /// The former release, in the same form. It is the one that runs, if the trial changes the release.
-    let former: Stack?
-}
-
-/// A swarm that runs one trial after the other, each on a new deployment of the stack.
-actor TestSwarm {
+/// Machines that run one trial after the other.
+actor TestSwarm: TrialSwarm {
     private enum Condition {
         /// The machines do not exist, or an error has left them in an unknown state.
         case missing
@@ -87,12 +78,7 @@ actor TestSwarm {
         return stack
     }
 
-    /// Deploys the stack on healthy nodes without containers and volumes.
-    ///
-    /// - Parameters:
-    ///   - trial: the one that follows; nil for the first deployment, which reports its progress and has to prove that it runs steadily.
-    ///   - changes: settings on top of the stack's own.
-    func deploy(for trial: Trial?, with changes: StackOverride = .init()) async throws -> Deployment {
+    func deploy(for trial: Trial?, with changes: StackOverride) async throws -> Deployment {
         let lab = trial == nil ? lab : lab.quiet
         var stack = try await reset(needsLeader: trial?.node != nil && trial?.kind != .drain)
         condition = trial?.kind == .blackout || trial?.node != nil && trial?.kind != .drain ? .harmed : .used
@@ -117,13 +103,16 @@ actor TestSwarm {
         var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
         wait.secrets = stack.secrets
         wait.hasProbation = trial == nil
-        return Deployment(status: try await wait.run(), stack: stack, former: former)
+        let status = try await wait.run()
+        if trial != nil, let failed = status.services.first(where: { !$0.isComplete }) {
+            throw LabError(
+                "\(failed.name)\(former == nil ? "" : " of the former release") does not start: \(failed.reason ?? "")")
+        }
+        return Deployment(lab: lab, status: status, stack: stack, former: former)
     }
 
-    /// Lets the next trial begin on new machines.
     func discard() { condition = .missing }
 
-    /// Removes the machines before the lab goes down, so that all swarms can do that at once.
     func removeMachines() async throws {
         try await forEachConcurrently(layout.nodes.map(\.name), limit: options.parallel) { [lab] in try await lab.fleet.remove($0)
         }
@@ -174,15 +163,14 @@ actor TestSwarm {
 
     /// Waits until each task has a node, or the swarm has found none among the planned ones.
     private func waitForPlaces(in swarm: any SwarmClient) async throws {
-        let deadline = SuspendingClock.now + .seconds(30)
+        var polling = Polling(within: .seconds(30), every: .milliseconds(200))
         let wanted = try await swarm.services().compactMap { service in
             service.spec.mode?.replicated.map { (service.id, Int(clamping: $0.replicas ?? 1)) }
         }
-        while .now < deadline {
+        repeat {
             let decided = try await swarm.tasks().filter { $0.nodeID?.isEmpty == false || $0.isBlocked }
             if wanted.allSatisfy({ id, count in decided.count { $0.serviceID == id } >= count }) { return }
-            try await Task.sleep(for: .milliseconds(200))
-        }
+        } while try await polling.next()
     }
 }
 

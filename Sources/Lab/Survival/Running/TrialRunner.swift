@@ -41,7 +41,8 @@ actor TrialRunner {
     private var damages: [Damage] = []
     private var remarks: [String] = []
 
-    init(_ trial: Trial, of deployment: Deployment, on lab: Workspace, survey: Survey, options: SurvivalOptions) async throws {
+    init(_ trial: Trial, of deployment: Deployment, survey: Survey, options: SurvivalOptions) async throws {
+        let lab = deployment.lab
         self.trial = trial
         self.deployment = deployment
         self.lab = lab
@@ -172,7 +173,8 @@ actor TrialRunner {
     }
 
     private func waitForAnswers() async throws {
-        let deadline = traffic.now + (survey.patience + (survey.services.map(\.restartDelay).max() ?? .zero)).seconds
+        let restartDelay = survey.services.map(\.restartDelay).max() ?? .zero
+        var polling = Polling(within: survey.patience + restartDelay, every: survey.pollInterval)
         while true {
             let hasAnswered = try await refresh()
             // A task may run for a moment, and then end because another service is not there yet.
@@ -182,8 +184,7 @@ actor TrialRunner {
             guard let subject = hasAnswered ? silent.min() ?? probe.map({ traffic.probes[$0].url }) : "the manager" else {
                 return
             }
-            guard traffic.now < deadline else { throw LabError("\(subject) does not answer steadily before the trial") }
-            try await Task.sleep(for: survey.pollInterval)
+            guard try await polling.next() else { throw LabError("\(subject) does not answer steadily before the trial") }
         }
     }
 
@@ -208,19 +209,13 @@ actor TrialRunner {
     /// Activates the paused node as soon as the task with data has another one, because other tasks may need it.
     private func activateDataNode(replacing outgoing: Set<String>) async throws {
         guard let paused else { return }
-        let deadline = traffic.now + 20 * stablePeriod
+        var polling = Polling(within: .seconds(20 * stablePeriod), every: .milliseconds(500))
         let id = sample.service(paused.service)?.id
-        while traffic.now < deadline {
-            let hasAnswered = try await refresh()
-            if hasAnswered,
-                sample.tasks.contains(where: {
-                    $0.serviceID == id && $0.isWanted && !outgoing.contains($0.id) && sample.node(of: $0) != nil
-                })
-            {
-                break
-            }
-            try await Task.sleep(for: .milliseconds(500))
-        }
+        repeat {
+            guard try await refresh() else { continue }
+            let successors = sample.tasks.filter { $0.serviceID == id && $0.isWanted && !outgoing.contains($0.id) }
+            if successors.contains(where: { sample.node(of: $0) != nil }) { break }
+        } while try await polling.next()
         try await onManager(Trial.command(setting: paused.node, to: .active))
     }
 
@@ -257,7 +252,7 @@ actor TrialRunner {
         }
         var lastUpdate = traffic.now
         while traffic.now < min(lastUpdate + stablePeriod, deadline) {
-            try await Task.sleep(for: survey.pollInterval)
+            try await Time.sleep(for: survey.pollInterval)
             let isUpdating =
                 try await !refresh()
                 || sample.services.contains { ["updating", "rollback_started"].contains($0.updateStatus?.state) }
@@ -400,11 +395,12 @@ actor TrialRunner {
     private func waitForRecovery(_ goal: Recovery.Goal) async throws -> StackState {
         let criteria = RecoveryCriteria(services: survey.services, stablePeriod: stablePeriod, startTime: survey.startTime)
         var recovery = Recovery(goal, at: traffic.now)
-        let deadline = traffic.now + timeout.seconds
+        let deadline = Instant.now + timeout
+        // A stack that is back may prove that after the deadline.
         while true {
-            try await Task.sleep(for: survey.pollInterval)
+            try await Time.sleep(for: survey.pollInterval)
             guard try await refresh() else {
-                guard traffic.now < deadline else { throw LabError("no manager has answered for \(timeout.brief)") }
+                guard .now < deadline else { throw LabError("no manager has answered for \(timeout.brief)") }
                 continue
             }
             recovery.observe(sample, at: traffic.now)
@@ -416,7 +412,7 @@ actor TrialRunner {
                 state.since = max(state.since, readiness.lastSilence)
                 return state
             case .stabilizing: continue
-            case .recovering: guard traffic.now < deadline else { throw StillBusy(after: timeout) }
+            case .recovering: guard .now < deadline else { throw StillBusy(after: timeout) }
             }
         }
     }
@@ -430,7 +426,7 @@ actor TrialRunner {
     /// Watches the probes for a while, because no manager can replace a task.
     private func waitWithoutQuorum(_ goal: Recovery.Goal) async throws -> StackState {
         remarks.append("the swarm has no quorum without \(trial.subject)")
-        try await Task.sleep(for: .seconds(3 * stablePeriod))
+        try await Time.sleep(for: .seconds(3 * stablePeriod))
         let affected = survey.services.filter {
             !$0.isGlobal && sample.running($0.fullName).contains { goal.outgoing.contains($0.id) }
         }

@@ -1,6 +1,7 @@
 import Foundation
 import LabCore
 import LabFile
+import MachineHost
 import Processes
 import Synchronization
 
@@ -47,7 +48,7 @@ final class DatabaseWriter: Sendable {
             while !Task.isCancelled {
                 let new = state.withLock { state in state.target.flatMap { state.connected.insert($0.id).inserted ? $0 : nil } }
                 if let new { group.addTask { await self.connect(to: new) } }
-                try? await Task.sleep(for: .milliseconds(200))
+                try? await Time.sleep(for: .milliseconds(200))
             }
         }
     }
@@ -82,13 +83,13 @@ final class DatabaseWriter: Sendable {
             group.addTask { await self.write(to: target) }
             group.addTask {
                 while !Task.isCancelled, !self.state.withLock({ $0.awayNodes.contains(target.node) }) {
-                    try? await Task.sleep(for: .milliseconds(200))
+                    try? await Time.sleep(for: .milliseconds(200))
                 }
             }
             await group.next()
             group.cancelAll()
         }
-        try? await Task.sleep(for: timeout / 2)
+        try? await Time.sleep(for: timeout / 2)
         state.withLock { _ = $0.connected.remove(target.id) }
     }
 

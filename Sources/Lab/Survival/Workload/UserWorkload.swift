@@ -1,6 +1,7 @@
 import Foundation
 import LabCore
 import LabFile
+import MachineHost
 import Synchronization
 
 /// Runs the user's commands of one trial on this computer.
@@ -52,12 +53,12 @@ final class UserWorkload: Sendable {
             let result = try await run(before)
             guard result.succeeded else { throw LabError("--before has failed: \(result.complaint)") }
         }
-        let tasks = [Task { await self.keepWriting() }, Task { await self.keepLoading() }]
-        defer { for task in tasks { task.cancel() } }
-        let result = try await work()
-        for task in tasks { task.cancel() }
-        for task in tasks { await task.value }
-        return result
+        return try await withThrowingDiscardingTaskGroup { group in
+            defer { group.cancelAll() }
+            group.addTask { await self.keepWriting() }
+            group.addTask { await self.keepLoading() }
+            return try await work()
+        }
     }
 
     /// Reads the writes back.
@@ -80,9 +81,11 @@ final class UserWorkload: Sendable {
 
     /// Runs all commands while nothing happens, so that they are not the cause of what a trial shows.
     func rehearse(within time: Duration) async throws {
-        let deadline = SuspendingClock.now + time
+        var polling = Polling(within: time, every: .seconds(2))
         try await during {
-            repeat { try await Task.sleep(for: .seconds(2)) } while writes && log.acknowledged.isEmpty && .now < deadline
+            while try await polling.next() {
+                guard writes, log.acknowledged.isEmpty else { break }
+            }
         }
         if let missing = failedLoads.withLock({ $0.first { [126, 127].contains($0.status) } }) {
             throw LabError("--during cannot run: \(missing.complaint)")
@@ -112,7 +115,7 @@ final class UserWorkload: Sendable {
             if let result = try? await run(load, timeout: .seconds(3600)), !result.succeeded {
                 failedLoads.withLock { $0.append(result) }
             }
-            try? await Task.sleep(for: .milliseconds(200))
+            try? await Time.sleep(for: .milliseconds(200))
         }
     }
 

@@ -27,13 +27,13 @@ struct Workload: Sendable {
     /// Waits until all writers are at work, and have writes that are newer than the last sync of the machines.
     func warmUp(within time: Duration) async throws {
         guard !logs.isEmpty else { return }
-        let (deadline, before) = (SuspendingClock.now + time, logs.map(\.acknowledged.count))
-        try await Task.sleep(for: .seconds(2))
+        var polling = Polling(within: time, every: .milliseconds(100))
+        let before = logs.map(\.acknowledged.count)
+        try await Time.sleep(for: .seconds(2))
         while let (log, _) = zip(logs, before).first(where: { $0.acknowledged.count < $1 + 3 }) {
-            guard .now < deadline else {
+            guard try await polling.next() else {
                 throw LabError("no write is acknowledged before the trial: \(log.lastFailure ?? "none has ended")")
             }
-            try await Task.sleep(for: .milliseconds(100))
         }
     }
 

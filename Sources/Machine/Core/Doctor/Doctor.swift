@@ -7,7 +7,7 @@ import Processes
 /// Checks everything that machines need on this host, and suggests remedies.
 public struct Doctor: Sendable {
     let machines: Machines
-    /// False if the user forbids light machines, also for a trial.
+    /// False if the user forbids light machines, also for this check.
     let mayUseLightMachines: Bool
 
     public init(machines: Machines, mayUseLightMachines: Bool = true) {
@@ -284,7 +284,7 @@ public struct Doctor: Sendable {
     private func containers() async -> [Finding] {
         let findings =
             mayUseLightMachines
-            ? await MachineTrial(machines).run()
+            ? await TestMachines(machines).run()
             : [Finding(.good, "containers", "are not tried, because MACHINE_LIGHT forbids them")]
         // Machines of another computer have its firewall.
         guard !findings.contains(where: { $0.subject == "firewall" }), TemplateBuilder.isPossible(uri: machines.libvirtURI) else {

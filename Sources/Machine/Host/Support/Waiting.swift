@@ -5,10 +5,9 @@
 package func poll<Result: Sendable>(
     timeout: Duration, every interval: Duration, _ attempt: () async throws -> Result?
 ) async throws -> (result: Result?, lastError: (any Error)?) {
-    let clock = SuspendingClock()
-    let deadline = clock.now + timeout
+    var polling = Polling(within: timeout, every: interval)
     var last: (any Error)?
-    while true {
+    repeat {
         do {
             if let result = try await attempt() { return (result, nil) }
         } catch let error as CancellationError {
@@ -18,10 +17,8 @@ package func poll<Result: Sendable>(
         } catch {
             last = error
         }
-        try Task.checkCancellation()
-        guard clock.now + interval < deadline else { return (nil, last) }
-        try await Task.sleep(for: interval)
-    }
+    } while try await polling.next()
+    return (nil, last)
 }
 
 /// Wraps an error in an attempt of `poll` that cannot be resolved by waiting.

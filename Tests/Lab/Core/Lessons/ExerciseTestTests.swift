@@ -5,7 +5,7 @@ import Testing
 @testable import LabCore
 @testable import LabFile
 
-@Suite(.timeLimit(.minutes(5))) struct SolutionTrialsTests {
+@Suite(.timeLimit(.minutes(5))) struct ExerciseTestTests {
     /// Returns what `lab run` says about an exercise whose checks ignore the option of its solution.
     private func complaint(_ keys: String, variants: Bool = false) async throws -> String {
         let lesson = LessonFixture()
@@ -144,7 +144,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `a puzzle needs new machines only if its solution does not take a trial back`(isRestored: Bool) async throws {
+    func `a puzzle needs new machines only if its solution does not take an attempt back`(isRestored: Bool) async throws {
         let state = Mutex((isHealthy: true, setups: 0))
         let fixture = LabFixture(
             FakeFleet { _, command in

@@ -5,7 +5,7 @@ import MachineRegistry
 import Processes
 
 /// Tries what users do first: creates a light machine in an instance of its own, runs a container, and uses the network.
-struct MachineTrial: Sendable {
+struct TestMachines: Sendable {
     private let machines: Machines
 
     init(_ own: Machines) {
@@ -13,7 +13,7 @@ struct MachineTrial: Sendable {
             store: own.store.instance("swarmlab-doctor"), libvirtURI: own.libvirtURI, certificatePaths: own.certificates.paths)
     }
 
-    /// Returns the findings about containers, the kernel and the firewall. Nothing of the trial remains.
+    /// Returns the findings about containers, the kernel and the firewall. No machine remains.
     func run() async -> [Finding] {
         if let obstacle = await ContainerObstacle.find(machines.containerHost) {
             return [
@@ -22,7 +22,7 @@ struct MachineTrial: Sendable {
         }
         guard let lock = try? await FileLock.acquire(machines.store.cache.appending(path: ".doctor.lock")) else { return [] }
         defer { withExtendedLifetime(lock) {} }
-        // A trial that was killed has left its machines.
+        // A check that was killed has left its machines.
         await removeMachines()
         let findings = await tryMachines()
         // In a task of its own, because this one may be cancelled.

@@ -1,7 +1,8 @@
 import LabFile
+import MachineHost
 
 /// Proves the checks of an exercise with other commands than its solution: mistakes, right solutions, and variants.
-struct SolutionTrials {
+struct ExerciseTest {
     /// The pace of the solution, by which a variant is judged.
     private struct Pace {
         /// The time until "Done".
@@ -139,12 +140,12 @@ struct SolutionTrials {
 
     private mutating func paceOfSolution() async throws -> Pace {
         try await save(before: solution)
-        let began = SuspendingClock.now
+        let began = Instant.now
         let result = try await run(solution)
         if result.hasFailed { throw StepError(description: "the solution itself fails: \(result.complaint)") }
         let (unmet, calm) = try await watch(within: solution.timeout, calm: solution.timeout)
         if let unmet { throw StepError(description: "the solution itself does not get Done: \(unmet.reason.description)") }
-        let pace = Pace(duration: .now - began, calm: calm)
+        let pace = Pace(duration: began.elapsed, calm: calm)
         try await restore(after: solution)
         return pace
     }
@@ -179,30 +180,30 @@ struct SolutionTrials {
     /// - Returns: what is still missing, and the longest time without a change.
     private func watch(within limit: Duration, calm: Duration) async throws -> (unmet: UnmetCheck?, calm: Duration) {
         var (last, sample) = (UnmetCheck?.none, SwarmSample?.none)
-        var (since, longest) = (SuspendingClock.now, Duration.zero)
+        var (since, longest) = (Instant.now, Duration.zero)
         _ = try await poll(within: limit) { unmet in
             defer { last = unmet }
             guard let unmet else { return nil }
             let new = await SwarmSample(of: lab)
             if unmet.message != last?.message || new?.tasks != sample?.tasks || new?.isBusy == true { since = .now }
-            (sample, longest) = (new, max(longest, .now - since))
-            return .now - since < calm ? unmet.reason : nil
+            (sample, longest) = (new, max(longest, since.elapsed))
+            return since.elapsed < calm ? unmet.reason : nil
         }
         return (last, longest)
     }
 
     // MARK: Machines
 
-    private mutating func save(before trial: Step) async throws {
-        try await start.save(before: trial)
+    private mutating func save(before attempt: Step) async throws {
+        try await start.save(before: attempt)
         if firstMessage == nil { firstMessage = try await watch(within: .zero, calm: .zero).unmet?.message }
     }
 
     /// Tries the quick ways before an undo.
-    private mutating func restore(after trial: Step) async throws {
+    private mutating func restore(after attempt: Step) async throws {
         // A rollback needs the previous spec.
         if case .run(let text, _) = solution.action, !text.contains(#/(service |--)rollback\s/#),
-            await start.restoreInPlace(after: trial), try await showsFirstMessage()
+            await start.restoreInPlace(after: attempt), try await showsFirstMessage()
         {
             return
         }
@@ -226,7 +227,7 @@ struct SolutionTrials {
     /// Solves a puzzle, and breaks the swarm again. Returns false if that fails, and for other exercises.
     private func repairAndBreak() async throws -> Bool {
         guard let puzzle = solution.puzzle, case .run(let text, let place) = solution.action else { return false }
-        // The trial may have done a part of the work, which then fails.
+        // The attempt may have done a part of the work, which then fails.
         _ = try await run(Step(name: solution.name, action: .run("set +e\n\(text)", on: place), input: solution.input))
         for var step in lab.topology.steps.prefix(start.number - 1) where step.puzzle == puzzle {
             if case .examine = step.action { step.until?.within = Self.longestStart }

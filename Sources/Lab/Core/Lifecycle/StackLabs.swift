@@ -1,0 +1,110 @@
+import Foundation
+import LabCompose
+import LabFile
+import MachineHost
+import MachineModel
+
+/// Creates the labs of `lab try`.
+package struct StackLabs: Sendable {
+    /// The user's own store.
+    let root: MachineStore
+    /// The instance that the user has chosen; nil for one that is free.
+    package var instance: String?
+    let fleet: @Sendable (MachineStore) async throws -> any Fleet
+    package var events: LabEvents
+    package var keepsSwarm = false
+    /// Nil for that of a swarm that was kept, or else that of tests.
+    package var orchestrator: Orchestrator?
+    package var isLight = false
+    /// Nil for a faithful swarm, unless another one was kept.
+    package var isFaithful: Bool?
+    package var engine: EngineSource?
+    /// The exceptions from the closed network.
+    package var allowed: [Allowance] = []
+    package var up = LabUp.Options()
+
+    package init(
+        root: MachineStore, instance: String?, fleet: @escaping @Sendable (MachineStore) async throws -> any Fleet,
+        events: @escaping LabEvents
+    ) {
+        (self.root, self.instance, self.fleet, self.events) = (root, instance, fleet, events)
+    }
+
+    /// The usual instance for a stack. It is apart from other labs, whose machines may have the same names.
+    package static func instance(for stack: String) -> String { "try-\(stack)" }
+
+    /// Creates a swarm, deploys the stack, and removes the swarm again.
+    ///
+    /// - Parameter report: gets the result while the swarm is still up.
+    package func tryOut(
+        _ stack: Stack, from file: URL, managers: Int, workers: Int, timeout: Duration,
+        report: (StackStatus, Workspace) async throws -> Void
+    ) async throws -> StackStatus {
+        try await removeAbandoned(stack.name)
+        let opened = try await open(SwarmOutline(name: stack.name, managers: managers, workers: workers), for: file)
+        let lab = opened.lab
+        let status: StackStatus
+        do {
+            events(
+                .note(lab.topology.orchestrator.timingNote(isFaithful: lab.topology.isFaithful, isLight: lab.topology.isLight)))
+            try await lab.checkFileServers(of: stack)
+            let built = try await ImageBuild(events: events).run(stack)
+            _ = try await LabUp(lab, options: up).run()
+            status = try await StackDeployment(lab, stack: built, timeout: timeout).run(anew: opened.wasUp)
+            try await report(status, lab)
+        } catch {
+            try? await opened.close()
+            throw error
+        }
+        try await opened.close()
+        return status
+    }
+
+    /// Locks a lab, and creates no machine yet. The caller has to close it.
+    ///
+    /// - Parameter file: the Compose file.
+    package func open(_ outline: SwarmOutline, for file: URL) async throws -> StackLab {
+        guard Names.isLab(outline.name) else {
+            throw LabError(
+                "cannot create a swarm for \(outline.name.quoted()): choose another name for the project: \(Names.labRule)")
+        }
+        let (machines, lock) = try lockInstance(for: outline.name)
+        do {
+            let store = LabStore(root: machines.root)
+            let kept = try store.load(outline.name)
+            var lab = try Workspace(
+                .init(topology: outline.topology, file: file.absoluteURL, source: outline.source(), warnings: []),
+                fleet: await fleet(machines), store: store,
+                orchestrator: orchestrator ?? kept?.orchestrator ?? .forTests(onLightMachines: isLight), isLight: isLight,
+                isFaithful: isFaithful ?? (kept?.hasShortTimers != true), engine: engine, events: events)
+            lab.allowedByOption = allowed
+            lab.isTemporary = !keepsSwarm && kept == nil
+            return StackLab(lab: lab, wasUp: kept != nil, lock: lock)
+        } catch {
+            lock.release()
+            machines.removeIfUnused()
+            throw error
+        }
+    }
+
+    /// Takes another instance while the usual one is in use for the same stack.
+    private func lockInstance(for stack: String) throws -> (MachineStore, LabLock) {
+        func lock(_ name: String) throws -> (MachineStore, LabLock) {
+            (root.instance(name), try LabStore(root: root.instance(name).root).lock(stack))
+        }
+        return try instance.map(lock) ?? (try? lock(Self.instance(for: stack))) ?? lock("try-\(getpid())")
+    }
+
+    /// Removes the swarms that killed commands have left for this stack.
+    package func removeAbandoned(_ stack: String) async throws {
+        for machines in (instance.map { [$0] } ?? root.instanceNames()).map(root.instance) {
+            let store = LabStore(root: machines.root)
+            guard (try? store.load(stack))?.isTemporary == true, let lock = try? store.lock(stack) else { continue }
+            defer {
+                lock.release()
+                machines.removeIfUnused()
+            }
+            try await LabDown(stack, fleet: fleet(machines), store: store, events: events).runIfAbandoned()
+        }
+    }
+}

@@ -105,10 +105,11 @@ install: ## install the built programs and labs: PREFIX=/usr/local
 # Only from the command line: a variable of the environment would narrow `make test`.
 TIER =
 FILTER =
-SLICE =
 LIST =
 RECORD =
-BASE = origin/main
+AGAIN =
+# The minutes of `make test`.
+BUDGET =
 SEED ?=
 # The orchestrators of the tier node. ORCHESTRATORS=engine verifies the tests themselves against Docker's Swarm mode.
 export ORCHESTRATORS ?= swarmd
@@ -125,20 +126,20 @@ WITH_TESTED = env SWARMLAB_SWARMD=$(TESTED)/swarmd SWARM=$(TESTED)/swarm PACKAGE
 	SYSTEMS=$(SYSTEMS) ANSIBLE=$(abspath .build/system-tools/bin)
 # The filter as it was typed, for a shell.
 TYPED_FILTER = '$(subst ','\'',$(value FILTER))'
-RUN_TESTS = $(WITH_TESTED) SWARMLAB_PROGRAMS=$(BUILT) scripts/test/run --tier='$(TIER)' --filter=$(TYPED_FILTER) --slice='$(SLICE)' \
+RUN_TESTS = $(WITH_TESTED) SWARMLAB_PROGRAMS=$(BUILT) scripts/test/run --tier='$(TIER)' --filter=$(TYPED_FILTER) --minutes='$(BUDGET)' \
 	--seed='$(SEED)' $(if $(LIST),--list) $(if $(RECORD),--record)
 
 test-unit: test-compile ## run the unit tests, which need neither machines nor root
 	@$(RUN_TESTS) --tier=unit
 
-test: sudo test-compile ## run what CI runs: a fixed set, and this commit's slice of the rest
+test: sudo test-compile ## run what CI runs: a fixed set, then the oldest others: 20 min
 	@$(RUN_TESTS)
 
-test-changed: sudo test-compile ## run the whole tiers of what differs from origin/main
-	@$(RUN_TESTS) --changed='$(BASE)'
+test-all: sudo test-compile ## run every test, and continue after an interruption
+	@$(RUN_TESTS) --all $(if $(AGAIN),--again)
 
-test-all: sudo test-compile ## run every test, which takes hours
-	@$(RUN_TESTS) --all
+test-long: sudo test-compile ## run the searches and the nightly tests; LIST=1 names them
+	@$(RUN_TESTS) --long
 
 # The following targets prepare what tiers need.
 test-compile: setup-tests
@@ -169,6 +170,9 @@ test-container-image: test-packages
 test-optimized-packages: test-optimized
 	PACKAGED_SWARMD=$(OPTIMIZED)/swarmd scripts/package $(OPTIMIZED)/packages
 
+test-workflow-tools:
+	@scripts/build/conda-tools workflow-tools actionlint
+
 test-client-tools: test-build
 	@scripts/build/conda-tools client-tools docker-cli=29.5.2 docker-compose=5.5.1 traefik=3.7.1 prometheus=2.34.0 ansible=13.4.0 docker-py
 
@@ -178,8 +182,10 @@ test-runner-tools: test-build
 test-software-images: test-build
 	$(AS_ROOT) Tests/Software/images/build $(SOFTWARE)
 
-test-system-images: test-build
+test-ansible:
 	@scripts/build/conda-tools system-tools ansible-core=2.19 python=3.13
+
+test-system-images: test-build test-ansible
 	$(AS_ROOT) Tests/Systems/images/build $(SYSTEMS)
 
 # Before the first release, the last published state whose swarms have an older version.
@@ -214,7 +220,6 @@ differences-vm: test-build
 	$(WITH_TESTED) $(AS_ROOT) scripts/test/differences --machines --shrink 0 --minutes $(MINUTES) $(SEEDS)
 
 # Lets labs live with drawn failures, for MINUTES from SEED on.
-MINUTES = 40
 test-robustness: test-build
 	$(AS_ROOT) $(WITH_TESTED) PATH="$(abspath bin):$$PATH" PYTHONPATH=$(abspath Tests/Support) scripts/environments/in-testbed \
 		$(abspath Tests/Robustness/find_losses.py) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))

@@ -14,7 +14,7 @@ jobs:
     timeout-minutes: 120
     container:
       image: swift:6.3-bookworm
-      options: --privileged
+      options: --init --privileged
     steps:
       - run: apt-get update && apt-get install --yes make
       - uses: actions/checkout@v6
@@ -41,7 +41,7 @@ jobs:
 
   publish:
     needs: package
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     permissions:
       contents: write
       packages: write

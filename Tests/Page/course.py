@@ -1,6 +1,6 @@
-"""Follows every shipped lesson on the page: as a student of a class, and as a careless learner. The tier `course` runs these tests.
+"""Follows lessons on the page: two as a student of a class, and each as a careless learner. The tier `course` runs these tests.
 
-LESSONS chooses lessons, and SEED the mishaps. MACHINE_LIGHT=0 uses virtual machines, and adds the lessons that need them.
+FILTER chooses lessons, and SEED the mishaps.
 """
 
 import os
@@ -14,22 +14,21 @@ from pages import lab, loading, screen, serving
 from playwright.sync_api import Page, expect
 from witness import Witness
 
-LESSONS = os.environ.get("LESSONS", "").split() or re.findall(r"^([a-z0-9-]+) +\d", lab("learn", "--language", "en"), re.MULTILINE)
 #: Light machines cannot mount NFS.
 NEED_VIRTUAL_MACHINES = {"shared-volumes"}
-if os.environ.get("MACHINE_LIGHT") != "0":
-    LESSONS = [lesson for lesson in LESSONS if lesson not in NEED_VIRTUAL_MACHINES]
-LIGHT = [] if os.environ.get("MACHINE_LIGHT") == "0" else ["--light"]
+SHIPPED = re.findall(r"^([a-z0-9-]+) +\d", lab("learn", "--language", "en"), re.MULTILINE)
+LESSONS = [lesson for lesson in SHIPPED if lesson not in NEED_VIRTUAL_MACHINES]
 SEED = int(os.environ.get("SEED") or os.environ.get("SWARMLAB_FIRST_SEED") or 1)
 
 
-@pytest.mark.parametrize("lesson", LESSONS)
+# The tier `lab` checks the exercises of all lessons. These two show that the page takes commands, files and answers.
+@pytest.mark.parametrize("lesson", ["first-steps", "stacks"])
 def test_a_student_can_do_the_lesson(page: Page, lesson: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     # The sheet with the keys goes into the current folder.
     monkeypatch.chdir(tmp_path)
     port = str(20000 + zlib.crc32(lesson.encode()) % 1000)
     try:
-        output = lab("class", "up", lesson, "--students", "1", "--address", "127.0.0.1", "--port", port, "--overcommit", *LIGHT)
+        output = lab("class", "up", lesson, "--students", "1", "--address", "127.0.0.1", "--port", port, "--overcommit", "--light")
         address, key = re.findall(r"(https://\S+) with key (\S+)", output)[0]
         with loading(page):
             page.goto(f"{address}/#{key}")
@@ -49,7 +48,7 @@ def test_a_careless_learner_reaches_the_end(page: Page, lesson: str) -> None:
         lab("down", *instance, lesson)
 
 
-@pytest.mark.parametrize("lesson", {"broken"} & {*LESSONS})
+@pytest.mark.parametrize("lesson", ["broken"])
 def test_a_new_service_is_no_repair(page: Page, lesson: str) -> None:
     instance = ["--instance", "shortcut"]
     try:

@@ -22,12 +22,16 @@ def tracked(*patterns: str) -> list[Path]:
     return [Path(name) for name in names if Path(name).is_file()]
 
 
-def test_the_slices_leave_no_test_lesson_or_lab_out() -> None:
-    """Compares the slices with what the sources define, which it finds without the table."""
-    rows = [line.split("\t") for line in sh("env -u MACHINE_LIGHT scripts/test/run --all --list").splitlines()]
-    assert {number for number, *_ in rows} == {"all", *(str(number + 1) for number in range(Table.read(ROOT).slices))}
-    found = [(tier, name) for _, tier, _, name in rows]
-    assert len(found) == len(set(found)), "a test is in two slices"
+def listed(choice: str) -> list[list[str]]:
+    return [line.split("\t") for line in sh(f"env -u MACHINE_LIGHT scripts/test/run {choice} --list").splitlines()]
+
+
+def test_the_tiers_leave_no_test_lesson_or_lab_out() -> None:
+    """Compares the tiers with what the sources define, which it finds without the table."""
+    regular, long = listed("--all"), listed("--long")
+    assert [name for _, seconds, name in long if seconds != "?" and float(seconds) > 3600] == []
+    found = [(tier, name) for tier, _, name in regular + long]
+    assert len(found) == len(set(found))
     names = {name for _, name in found}
 
     swift = sum(len(re.findall(r"^\s*@Test\b", file.read_text(), re.MULTILINE)) for file in tracked("Tests/*.swift"))
@@ -38,28 +42,34 @@ def test_the_slices_leave_no_test_lesson_or_lab_out() -> None:
         for function in re.findall(r"^def (test_\w+)", re.sub(r'(?s)""".*?"""', "", file.read_text()), re.MULTILINE)
     }
     assert defined - {name.partition("[")[0] for name in names} == set()
-    assert sorted(name for tier, name in found if tier.startswith("lab")) == sorted(file.stem for file in tracked("labs/*.yaml"))
+    assert sorted(name for tier, _, name in regular if tier.startswith("lab")) == sorted(file.stem for file in tracked("labs/*.yaml"))
     assert {file.stem for file in tracked(":(glob)Tests/Computers/*.sh")} <= names
     lessons = [file.stem for file in tracked("labs/*.yaml") if re.search(r"^lesson:", file.read_text(), re.MULTILINE)]
     assert lessons
     # The tier course has light machines, so only the tier lab-vm runs a lesson that needs virtual ones.
-    unfollowed = [lesson for lesson in lessons if f"Tests/Page/course.py::test_a_student_can_do_the_lesson[{lesson}]" not in names]
+    unfollowed = [lesson for lesson in lessons if f"Tests/Page/course.py::test_a_careless_learner_reaches_the_end[{lesson}]" not in names]
     assert unfollowed == [lesson for lesson in lessons if ("lab-vm", lesson) in found]
 
 
-def test_the_table_of_folders_is_up_to_date() -> None:
-    table = Table.read(ROOT)
-    assert [folder for folder in table.folders if not Path(folder).exists()] == []
-    assert [file for file in tracked("Sources", "images", "labs", "page") if not table.covering(str(file))] == []
-    reachable = {name for names in table.folders.values() for name in names}
-    assert [name for name, tier in table.tiers.items() if tier.always is not True and name not in reachable] == []
+def test_the_nightly_workflow_has_each_tier_with_long_tests() -> None:
+    tiers = [name for name, tier in Table.read(ROOT).tiers.items() if tier.long]
+    (matrix,) = re.findall(r"tier: \[(.*)]", Path(".github/workflows/nightly.yml").read_text())
+    assert sorted(matrix.split(", ")) == sorted(tiers)
+
+
+@pytest.mark.parametrize("workflow", sorted(file.name for file in (ROOT / ".github/workflows").iterdir()))
+def test_a_workflow_has_pinned_runners_and_containers_that_reap_processes(workflow: str) -> None:
+    text = Path(".github/workflows", workflow).read_text()
+    assert "-latest" not in text
+    assert text.count("container:") == len(re.findall(r"^ +options: --init ", text, re.MULTILINE)) > 0
+    assert text.count("actions/prepare") == text.count("actions/save-cache\n        if: always()")
 
 
 def test_the_help_fits_on_a_screen() -> None:
     lines = sh("make help").splitlines()
     assert len(lines) < 24
     assert max(map(len, lines)) <= 80
-    assert [line.split()[0] for line in lines if line.startswith("test")] == ["test-unit", "test", "test-changed", "test-all"]
+    assert [line.split()[0] for line in lines if line.startswith("test")] == ["test-unit", "test", "test-all", "test-long"]
 
 
 def test_every_file_names_the_same_compiler() -> None:

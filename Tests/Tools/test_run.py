@@ -46,10 +46,10 @@ class Checkout:
         shutil.copy(ROOT / "scripts/test/run", root / "scripts/test")
         self.write("scripts/build/python-tools", f"#!/bin/sh\necho {Path(sys.executable).parent}")
         self.write(".build/debug/swarmlabPackageTests.xctest", BUNDLE)
-        self.write("Makefile", "ready: ; @echo once >>prepared\nbroken: ; @echo 'error: does not compile'; false\n")
+        self.write("Makefile", "test-build: ; @echo once >>prepared\nsecond-build: ;\nbroken: ; @echo 'error: does not compile'; false\n")
         self.write("Tests/durations.json", "{}")
-        self.write(".gitignore", "__pycache__\n")
-        self.git("init")
+        self.write(".gitignore", "__pycache__\n.build\nprepared\nseeds\nran\nstop\n")
+        subprocess.run(["git", "init"], cwd=root, check=True, capture_output=True)
 
     def write(self, path: str, text: str) -> None:
         file = self.root / path
@@ -57,18 +57,9 @@ class Checkout:
         file.write_text(text)
         file.chmod(0o755)
 
-    def git(self, *arguments: str) -> None:
-        identity = ["-c", "user.name=Test", "-c", "user.email=test@example.test", "-c", "commit.gpgsign=false"]
-        subprocess.run(["git", *identity, *arguments], cwd=self.root, check=True, capture_output=True)
-
-    def commit(self) -> None:
-        self.git("add", ".")
-        self.git("commit", "--allow-empty", "-m", "Change")
-
-    def define(self, folders: str = "", needs: str = "ready", **tiers: str) -> None:
-        tables = (f'[tiers.{name}]\nabout = ""\nroot = false\nneeds = "{needs}"\n{keys}\n' for name, keys in tiers.items())
-        self.write("Tests/tiers.toml", f"slices = 3\n[folders]\n{folders}\n{''.join(tables)}")
-        self.commit()
+    def define(self, needs: str = "test-build", **tiers: str) -> None:
+        tables = (f'[tiers.{name}]\nabout = ""\nroot = false\n{keys}\n' for name, keys in tiers.items())
+        self.write("Tests/tiers.toml", "".join(table if "needs" in table else f'{table}needs = "{needs}"\n' for table in tables))
 
     def run(self, *options: str, status: int = 0) -> str:
         command = [str(self.root / "scripts/test/run"), *options]
@@ -77,18 +68,30 @@ class Checkout:
         return done.stdout
 
     def listed(self, *options: str) -> list[str]:
-        return re.findall(r"^\w+\t\S+\t\d+\t(.*)", self.run("--list", *options), re.MULTILINE)
+        return re.findall(r"^\S+\t[?.\d]+\t(.*)", self.run("--list", *options), re.MULTILINE)
+
+    def ran(self, *options: str, status: int = 0) -> str:
+        """Runs tests of `noting`, and returns their names in alphabetical order."""
+        self.write("ran", "")
+        self.run(*options, status=status)
+        return "".join(sorted((self.root / "ran").read_text()))
+
+
+def noting(names: str) -> str:
+    """Returns a test for each letter. It notes that it has run, and fails if the file `stop` has its letter."""
+    return "commands = { " + ", ".join(f"{name} = 'printf {name} >>ran; ! grep -sq {name} stop'" for name in names) + " }"
 
 
 @pytest.fixture
 def checkout(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Checkout:
     monkeypatch.delenv("SWARMLAB_PROGRAMS", raising=False)
+    monkeypatch.delenv("SWARMLAB_BUILD_CACHE", raising=False)
     return Checkout(tmp_path)
 
 
 def test_a_failed_test_fails_the_run_and_is_not_repeated(checkout: Checkout) -> None:
     checkout.define(one=f"commands = {{ flaky = '{FAILS_ONCE}', fine = 'true' }}")
-    assert checkout.run("--all", status=1).endswith("\n1 passed, 1 failed\n")
+    assert checkout.run("--all", "--seed=100", status=1).endswith("\n1 passed, 1 failed\n")
     assert (checkout.root / "seeds").read_text() == "100\n"
     assert (checkout.root / "prepared").read_text() == "once\n"
 
@@ -107,7 +110,7 @@ def test_an_unstable_test_is_repeated_once_with_the_same_seed(checkout: Checkout
     checkout.define(one=f"commands = {{ flaky = '{FAILS_ONCE}' }}\nunstable = {{ flaky = 'the reason' }}")
     assert "UNSTABLE one: flaky passed only when it was repeated: the reason" in checkout.run("--all", "--seed", "7")
     assert (checkout.root / "seeds").read_text() == "7\n7\n"
-    assert "FAILED one: flaky" in checkout.run("--all", status=1)
+    assert "FAILED one: flaky" in checkout.run("--all", "--again", "--seed=100", status=1)
     assert (checkout.root / "seeds").read_text() == "7\n7\n100\n100\n"
 
 
@@ -119,6 +122,8 @@ def test_an_unstable_test_is_repeated_once_with_the_same_seed(checkout: Checkout
         ("unstable = { a = 'x', b = 'x', c = 'x', d = 'x', e = 'x', f = 'x' }", "more than 5"),
         ("unstable = { renamed = 'slow' }", "no test that matches"),
         ("always = ['renamed']", "no test that matches"),
+        ("long = ['renamed']", "no test that matches"),
+        ("always = true\nneeds = 'second-build'", "cannot always run it"),
         ("allways = true", "wrong key"),
     ],
 )
@@ -127,7 +132,7 @@ def test_a_mistake_in_the_table_is_refused(checkout: Checkout, keys: str, messag
     assert message in checkout.run("--all", status=64)
 
 
-@pytest.mark.parametrize("choice", ["--tier=two", "--filter=b", "--filter=(", "--slice=4", "--slice=0/2", "--seed=x", "--changed=none"])
+@pytest.mark.parametrize("choice", ["--tier=two", "--filter=b", "--filter=(", "--seed=x", "--minutes=-1", "--long"])
 def test_a_wrong_choice_is_refused(checkout: Checkout, choice: str) -> None:
     checkout.define(one="commands = { a = 'true' }")
     assert checkout.run(choice, status=64).startswith("test/run: ")
@@ -182,35 +187,63 @@ def test_the_tests_of_a_failed_build_have_failed(checkout: Checkout) -> None:
     assert re.search(r"Errors of one\nerror: does not compile(.|\n)*0 passed, 1 failed", checkout.run("--all", status=1))
 
 
-def test_consecutive_commits_run_the_fixed_tests_and_every_other_test_once(checkout: Checkout) -> None:
-    names = [f"M.Suite/test{number}()" for number in range(20)]
-    checkout.write("swift-tests", "\n".join(names))
-    for lab in ("first", "second", "third"):
-        checkout.write(f"labs/{lab}.yaml", "")
-    checkout.define(one="swift = ''\nseconds = 100", labs="each = 'labs/*.yaml'\ncommand = 'true {}'\nalways = ['first']")
-    seen = []
-    for _ in range(3):
-        seen += checkout.listed()
-        checkout.commit()
-    assert sorted(seen) == sorted([*names, "first", "first", "first", "second", "third"])
-    assert "Slice 2 of 3: " in (output := checkout.run())
-    assert "make test SLICE=2/3 SEED=400\n" in output
-    assert checkout.listed("--slice=2/3") == checkout.listed()
+def test_the_fixed_tests_run_always_and_the_others_as_far_as_the_time_allows(checkout: Checkout) -> None:
+    checkout.write("Tests/durations.json", '{"one": {"a": 900, "b": 1, "c": 900}}')
+    checkout.define(one=f"{noting('abcd')}\nalways = ['a']\nlong = ['d']", two=f"{noting('e')}\nneeds = 'second-build'")
+    assert checkout.ran("--minutes=0") == "a"
+    assert checkout.ran("--minutes=10") == "ab"
+    assert checkout.ran() == "abc"
+    assert checkout.ran("--all", "--again") == "abce"
+    assert checkout.ran("--long") == "d"
 
 
-def test_changed_files_choose_whole_tiers(checkout: Checkout) -> None:
-    checkout.write("Sources/B/Deep/moved", "text")
-    tiers = {name: f"commands = {{ {name} = 'true' }}" for name in "abc"}
-    folders = '"Sources/A" = ["a"]\n"Sources/B" = ["b"]\n"Sources/B/Deep" = ["c"]'
-    checkout.define(folders, "ready", unit="commands = { unit = 'true' }\nalways = true", **tiers)
-    checkout.git("tag", "base")
-    checkout.write("Sources/Another/file", "")
-    assert checkout.listed("--changed=base") == ["unit"]
-    checkout.write("Sources/A/né w", "")
-    assert checkout.listed("--changed=base") == ["unit", "a"]
-    checkout.git("mv", "Sources/B/Deep/moved", "Sources/A")
-    checkout.commit()
-    assert checkout.listed("--changed=base") == ["unit", "a", "c"]
+def test_the_oldest_pass_comes_first_and_a_failed_test_stays_oldest(checkout: Checkout) -> None:
+    checkout.define(one=noting("abcd"))
+    for name in "cab":
+        checkout.run(f"--filter={name}")
+    assert checkout.listed() == ["d", "c", "a", "b"]
+    checkout.run("--filter=d")
+    checkout.write("stop", "b")
+    checkout.run("--filter=b", status=1)
+    assert checkout.listed() == ["b", "c", "a", "d"]
+
+
+def test_each_run_draws_its_seed_and_its_order_and_prints_how_to_repeat_them(checkout: Checkout) -> None:
+    checkout.define(one=noting("abcdefghijklmnop"), seed="commands = { seed = 'echo $SWARMLAB_FIRST_SEED >>seeds' }")
+    assert checkout.listed() != checkout.listed()
+    assert checkout.listed("--seed=5") == checkout.listed("--seed=5")
+    printed = [re.findall(r"SEED=(\d+)", checkout.run("--tier=seed"))[0] for _ in range(2)]
+    assert printed == (checkout.root / "seeds").read_text().split()
+    assert printed[0] != printed[1]
+
+
+def test_all_tests_continue_until_the_sources_or_their_settings_change(checkout: Checkout, monkeypatch: pytest.MonkeyPatch) -> None:
+    checkout.define(one=noting("abc"))
+    checkout.write("stop", "b")
+    assert checkout.ran("--all", "--record", status=1) == "abc"
+    checkout.write("stop", "")
+    assert checkout.ran("--all") == "b"
+    assert "0 of 3 tests; the others have passed" in checkout.run("--all")
+    checkout.write("Sources/né w", "")
+    assert checkout.ran("--all") == "abc"
+    monkeypatch.setenv("ORCHESTRATORS", "other")
+    assert checkout.ran("--all") == "abc"
+
+
+def test_a_pass_during_an_edit_counts_for_neither_sources(checkout: Checkout) -> None:
+    checkout.define(one="commands = { a = 'printf a >>ran; touch edited' }")
+    assert checkout.ran("--all") == "a"
+    (checkout.root / "edited").unlink()
+    assert checkout.ran("--all") == "a"
+    assert checkout.ran("--all") == "a"
+
+
+def test_a_search_gets_files_that_another_tier_has(checkout: Checkout) -> None:
+    for name, text in {"a": "lesson:", "b": "lesson:", "c": "# no lesson:"}.items():
+        checkout.write(f"labs/{name}.yaml", text)
+    each = "each = 'labs/*.yaml'\ncommand = 'true {}'"
+    checkout.define(labs=each, search=f"{each}\nlong = true\ncontaining = '^lesson:'\nwithout = ['b']")
+    assert (checkout.listed("--all"), checkout.listed("--long")) == (["a", "b", "c"], ["a"])
 
 
 def test_only_the_times_of_passed_tests_are_recorded(checkout: Checkout) -> None:

@@ -1,10 +1,13 @@
 name: Prepare
-description: Installs what make needs in Swift's container, and keeps the folder of compiled dependencies between runs.
+description: Installs what make needs in Swift's container, and restores the build cache. The action save-cache saves it.
 
 inputs:
   configuration:
     description: The build that the job compiles, debug or release. Each has a cache of its own.
     default: debug
+  micromamba:
+    description: True if the job has tests that need programs from conda-forge.
+    default: 'true'
 
 runs:
   using: composite
@@ -15,16 +18,19 @@ runs:
         # The checkout's folder belongs to another user than the container's, and git refuses it.
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
         echo "SWARMLAB_BUILD_CACHE=$HOME/.cache/swarmlab/build" >>"$GITHUB_ENV"
-        echo "TOOLCHAIN=$(swift --version 2>/dev/null | sha256sum | cut -c 1-12)" >>"$GITHUB_ENV"
+        toolchain=$(swift --version 2>/dev/null | sha256sum | cut -c 1-12)
         # A new cache each month takes up new versions of the dependencies.
-        echo "MONTH=$(date +%Y-%m)" >>"$GITHUB_ENV"
+        echo "CACHE_PREFIX=build-$CONFIGURATION-$RUNNER_ARCH-$toolchain-$(date +%Y-%m)" >>"$GITHUB_ENV"
+      env:
+        CONFIGURATION: ${{ inputs.configuration }}
     - uses: mamba-org/setup-micromamba@v3
+      if: inputs.micromamba == 'true'
       with:
         init-shell: none
         generate-run-shell: false
         micromamba-binary-path: /usr/local/bin/micromamba
-    - uses: actions/cache@v5
+    - uses: actions/cache/restore@v5
       with:
         path: ${{ env.SWARMLAB_BUILD_CACHE }}
-        key: build-${{ inputs.configuration }}-${{ runner.arch }}-${{ env.TOOLCHAIN }}-${{ env.MONTH }}-${{ github.sha }}
-        restore-keys: build-${{ inputs.configuration }}-${{ runner.arch }}-${{ env.TOOLCHAIN }}-${{ env.MONTH }}-
+        key: ${{ env.CACHE_PREFIX }}-${{ github.run_id }}
+        restore-keys: ${{ env.CACHE_PREFIX }}-

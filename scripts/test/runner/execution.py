@@ -12,8 +12,11 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from .jobs import Job, Test
 from .kinds import Outcome
-from .slices import FULL_LOAD, Job, Test
+
+#: The load that keeps two processors busy.
+FULL_LOAD = 4
 
 
 @dataclass(frozen=True)
@@ -32,9 +35,27 @@ class Result:
 
     @property
     def times(self) -> dict[Test, float]:
-        """The seconds of each test that has passed."""
+        """The seconds of each test that has passed. Together, a job's tests get its time, whether they overlap or share a set-up."""
         failed = set(self.failed)
-        return {test: self.outcomes[test.name].seconds for test in self.job.tests if test not in failed}
+        total = sum(outcome.seconds for outcome in self.outcomes.values())
+        factor = self.process.seconds / total if total else 1
+        return {test: self.outcomes[test.name].seconds * factor for test in self.job.tests if test not in failed}
+
+
+@dataclass(frozen=True)
+class Spare:
+    """Jobs for the time that the others leave."""
+
+    #: The most urgent first.
+    jobs: Sequence[Job] = ()
+    #: The value of `time.monotonic` by which they should have ended.
+    deadline: float = 0
+
+
+def slowness(results: Sequence[Result]) -> float:
+    """Returns the factor by which this computer takes longer than expected, at least 1."""
+    expected = sum(result.job.seconds for result in results)
+    return max(1, sum(result.process.seconds for result in results) / expected) if expected else 1
 
 
 def capacity() -> int:
@@ -57,28 +78,41 @@ class Executor:
     def load(self, job: Job) -> int:
         return self.capacity if job.tier.alone else job.tier.load
 
-    def run(self, jobs: Iterable[Job], on_result: Callable[[Result], None] = lambda _: None) -> list[Result]:
+    def run(self, jobs: Iterable[Job], on_result: Callable[[Result], None], spare: Spare) -> list[Result]:
         """Starts the jobs that every run has first, because most mistakes show there. Then heavy and long jobs go first."""
         waiting = sorted(jobs, key=lambda job: (job.tier.always is not True, -self.load(job), -job.seconds))
-        count, free = len(waiting), self.capacity
+        optional = list(spare.jobs)
+        running: list[Job] = []
         ended: queue.Queue[Result] = queue.Queue()
         results: list[Result] = []
+        is_single = len(waiting) + len(optional) == 1
+
+        def start(job: Job) -> bool:
+            if sum(map(self.load, [*running, job])) > self.capacity:
+                return False
+            running.append(job)
+            threading.Thread(target=self.work, args=(job, "" if is_single else f"{job.tier.name}: ", ended)).start()
+            return True
+
         try:
-            while len(results) < count:
-                for job in list(waiting):
-                    if self.load(job) <= free:
-                        waiting.remove(job)
-                        free -= self.load(job)
-                        threading.Thread(target=self.work, args=(job, f"{job.tier.name}: " if count > 1 else "", ended)).start()
+            while True:
+                waiting = [job for job in waiting if not start(job)]
+                time_left = (spare.deadline - time.monotonic()) / slowness(results)
+                optional = [job for job in optional if job.seconds <= time_left]
+                while not waiting and optional and start(optional[0]):
+                    optional.pop(0)
+                if not running:
+                    return results
                 results.append(result := ended.get())
-                free += self.load(result.job)
+                running.remove(result.job)
                 on_result(result)
                 verdict = "FAILED" if result.failed else "passed"
-                print(f"==> Job {len(results)} of {count} ({result.job.tier.name}) {verdict} in {result.process.seconds:.0f} s", flush=True)
+                rest = sum(job.seconds * self.load(job) for job in waiting) * slowness(results) / self.capacity
+                outlook = f"; {len(waiting)} wait, for about {rest / 60:.0f} min" if waiting else ""
+                print(f"==> Job {len(results)} ({result.job.tier.name}) {verdict} in {result.process.seconds:.0f} s{outlook}", flush=True)
         except BaseException:
             self.stop()
             raise
-        return results
 
     def work(self, job: Job, prefix: str, ended: "queue.Queue[Result]") -> None:
         try:

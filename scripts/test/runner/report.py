@@ -5,7 +5,7 @@ import re
 from collections.abc import Sequence
 
 from .execution import Result
-from .slices import Test
+from .jobs import Test
 
 ERROR = re.compile(r"✘ |error: |^(FAIL|ERROR|E  |lab: )|cannot be removed: |: line \d+: ")
 
@@ -20,7 +20,8 @@ def errors(output: Sequence[str]) -> list[str]:
 def repetition(test: Test, seed: int) -> str:
     """Returns the command that runs one test again. Dots replace what make or a shell would change."""
     pattern = re.sub(r"[^\w/:-]", ".", test.name)
-    return f"make test TIER={test.tier.name} SEED={seed} FILTER='^{pattern}$'"
+    target = "test-long" if test.is_long else "test"
+    return f"make {target} TIER={test.tier.name} SEED={seed} FILTER='^{pattern}$'"
 
 
 def summarize(results: Sequence[Result], recovered: Sequence[Test], seed: int) -> bool:

@@ -4,7 +4,7 @@ import re
 import tomllib
 from collections.abc import Iterable
 from dataclasses import dataclass, field
-from pathlib import Path, PurePosixPath
+from pathlib import Path
 
 #: More marks would make a habit of repeating tests.
 MOST_UNSTABLE = 5
@@ -30,18 +30,29 @@ class Tier:
     root: bool = True
     load: int = 1
     alone: bool = False
-    seconds: int = 10
+    seconds: int = 60
     always: bool | list[str] = False
+    long: bool | list[str] = False
     unstable: dict[str, str] = field(default_factory=dict)
 
+    @property
+    def needs_one_build(self) -> bool:
+        """True if the debug build and the packages of scripts/setup suffice."""
+        return self.needs in ("", Tier.needs)
+
     def always_runs(self, test: str) -> bool:
-        return self.always if isinstance(self.always, bool) else any(re.search(pattern, test) for pattern in self.always)
+        return chooses(self.always, test)
+
+    def is_long(self, test: str) -> bool:
+        return chooses(self.long, test)
+
+
+def chooses(choice: bool | list[str], test: str) -> bool:
+    return choice if isinstance(choice, bool) else any(re.search(pattern, test) for pattern in choice)
 
 
 @dataclass(frozen=True)
 class Table:
-    slices: int
-    folders: dict[str, list[str]]
     tiers: dict[str, Tier]
 
     @classmethod
@@ -51,23 +62,27 @@ class Table:
         taken: set[Path] = set()
         for name, keys in document["tiers"].items():
             if pattern := keys.pop("each", None):
-                files = {file.stem: file for file in sorted(root.glob(pattern)) if file not in taken}
+                is_search, wanted = keys.get("long") is True, re.compile(keys.pop("containing", ""), re.MULTILINE)
+                found = [file for file in sorted(root.glob(pattern)) if is_search or file not in taken]
+                files = {file.stem: file for file in found if wanted.search(file.read_text())}
                 only, command = keys.pop("only", files), keys.pop("command")
-                if missing := set(only) - files.keys():
-                    raise UsageError(f"Tests/tiers.toml: the tier {name} has no file {', '.join(sorted(missing))}: correct `only`")
-                keys["commands"] = {stem: command.replace("{}", stem) for stem in only}
-                taken.update(files[stem] for stem in only)
+                without = keys.pop("without", [])
+                if missing := {*only, *without} - files.keys():
+                    raise UsageError(f"Tests/tiers.toml: the tier {name} has no file {', '.join(sorted(missing))}: correct the name")
+                keys["commands"] = {stem: command.replace("{}", stem) for stem in only if stem not in without}
+                taken.update(files[stem] for stem in keys["commands"] if not is_search)
             try:
                 tiers[name] = Tier(name, **keys)
             except TypeError as error:
                 raise UsageError(f"Tests/tiers.toml: the tier {name} has a wrong key: {error}") from error
-        table = cls(document["slices"], document["folders"], tiers)
+        table = cls(tiers)
         table.check()
         return table
 
     def check(self) -> None:
-        self.named(name for names in self.folders.values() for name in names)
         for tier in self.tiers.values():
+            if tier.always and not tier.needs_one_build:
+                raise UsageError(f"Tests/tiers.toml: the tier {tier.name} needs {tier.needs}, so `make test` cannot always run it")
             if tier.unstable and tier.always is True:
                 raise UsageError(f"Tests/tiers.toml: tests of the tier {tier.name} are never repeated: find the cause of the failure")
             if not all(reason.strip() for reason in tier.unstable.values()):
@@ -82,11 +97,6 @@ class Table:
             tiers = "".join(f"\n  {tier.name:13}{tier.about}" for tier in self.tiers.values())
             raise UsageError(f"there is no tier {', '.join(sorted(unknown))}. These are the tiers:{tiers}")
         return [tier for tier in self.tiers.values() if tier.name in wanted]
-
-    def covering(self, file: str) -> list[str]:
-        """Returns the tiers of the longest path that contains a file."""
-        path = PurePosixPath(file)
-        return next((self.folders[str(folder)] for folder in (path, *path.parents) if str(folder) in self.folders), [])
 
     def owner(self, swift_test: str) -> Tier:
         """Returns the first tier that matches a Swift test."""

@@ -49,13 +49,14 @@ final class BalancingFixture {
             removeFlows: removeFlows, logger: Logger(label: "fixture") { _ in SwiftLogNoOpLogHandler() })
     }
 
-    /// Returns a new address each time: tests publish the same ports, and the test process itself reserves them.
+    /// Returns a new address each time: tests publish the same ports, and the test process itself reserves them. Several such
+    /// processes may run at once, so each begins somewhere else.
     static func loopbackAddress() -> UInt32 {
         let number = fixtures.add(1, ordering: .relaxed).newValue
-        return (UInt32(127) << 24 | 1 << 16 | UInt32(number)).bigEndian
+        return (UInt32(127) << 24 | number).bigEndian
     }
 
-    private static let fixtures = Atomic<UInt16>(0)
+    private static let fixtures = Atomic(UInt32.random(in: 1 << 16..<1 << 23))
 
     func network(_ id: String, own: String, isIngress: Bool = false, isInternal: Bool = false) async throws {
         try networks.add(network: id, own: own, isIngress: isIngress, isInternal: isInternal)

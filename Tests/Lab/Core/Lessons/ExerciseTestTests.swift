@@ -6,6 +6,11 @@ import Testing
 @testable import LabFile
 
 @Suite(.timeLimit(.minutes(5))) struct ExerciseTestTests {
+    /// Runs the steps without waiting for the time limits of checks.
+    private func run(_ lab: Workspace, _ options: LabRunner.Options = .init()) async throws -> RunReport {
+        try await VirtualClock.run { try await LabRunner(lab, options: options).run() }
+    }
+
     /// Returns what `lab run` says about an exercise whose checks ignore the option of its solution.
     private func complaint(_ keys: String, variants: Bool = false) async throws -> String {
         let lesson = LessonFixture()
@@ -23,7 +28,7 @@ import Testing
         _ = try await LabUp(lab).run()
         var options = LabRunner.Options()
         options.variants = variants ? try Pattern("^") : nil
-        let results = try await LabRunner(lab, options: options).run().results
+        let results = try await run(lab, options).results
         guard case .failed(let reasons) = results[1].verdict else { return results[1].hasFailed ? results[1].complaint : "" }
         #expect(results[2].verdict == .passed, "the lesson goes on")
         return reasons.map(\.expected).joined(separator: ", ")
@@ -71,7 +76,7 @@ import Testing
         var lab = try fixture.workspace("name: t\nmachines: {a: none}\nsteps: [{on: a, run: setup}, {\(exercise)}]")
         lab.topology.isLight = true
         _ = try await LabUp(lab).run()
-        let reasons = try await LabRunner(lab).run().results[1].reasons
+        let reasons = try await run(lab).results[1].reasons
         #expect(reasons.last?.hasPrefix("expected alternative 1 of step 2 to succeed") == true)
         #expect(reasons.first?.contains(later) == true)
         #expect(reasons.count == count)
@@ -102,7 +107,7 @@ import Testing
         _ = try await LabUp(lab).run()
         var options = LabRunner.Options()
         options.variants = try Pattern("^")
-        let verdict = try await LabRunner(lab, options: options).run().results[1].verdict
+        let verdict = try await run(lab, options).results[1].verdict
         #expect(verdict == .error(#"the variant "onex for one" could not run: the machine does not answer"#))
     }
 
@@ -124,7 +129,7 @@ import Testing
         _ = try await LabUp(lab).run()
         var options = LabRunner.Options()
         options.variants = try Pattern("^")
-        let report = try await LabRunner(lab, options: options).run()
+        let report = try await run(lab, options)
         let complaint = report.results[1].complaint
         #expect(complaint.hasPrefix(#"expected a check to refuse the variant "onex for one""#))
         #expect(complaint.hasSuffix(isInterrupted ? "; then interrupted" : "could not run: the machine does not answer"))
@@ -167,7 +172,7 @@ import Testing
             """)
         lab.topology.isLight = true
         _ = try await LabUp(lab).run()
-        #expect(try await LabRunner(lab).run().exitStatus == 0)
+        #expect(try await run(lab).exitStatus == 0)
         #expect(state.withLock { $0.setups } == (isRestored ? 1 : 2))
     }
 
@@ -185,7 +190,7 @@ import Testing
         let puzzle = "text: x, break: {on: a, run: damage}, on: a, run: mend, check: {on: a, run: ask}"
         let lab = try fixture.workspace("name: t\nmachines: {a: none}\nsteps: [{\(puzzle)}]")
         _ = try await LabUp(lab).run()
-        #expect(try await LabRunner(lab).run().results.last?.complaint.contains("all of them hold already") == true)
+        #expect(try await run(lab).results.last?.complaint.contains("all of them hold already") == true)
     }
 
     @Test func `the search of one puzzle leaves the others out`() async throws {
@@ -198,7 +203,7 @@ import Testing
         _ = try await LabUp(lab).run()
         var options = LabRunner.Options()
         options.variants = try Pattern("^q$")
-        let passed = try await LabRunner(lab, options: options).run().results.filter { $0.verdict == .passed }
+        let passed = try await run(lab, options).results.filter { $0.verdict == .passed }
         #expect(passed.map(\.name) == ["create one", "q: healthy", "q: break 1", "q: broken", "q"])
     }
 

@@ -45,6 +45,16 @@ def test_everything_can_be_allowed(production: Production) -> None:
     assert production.take() == OPEN
 
 
+def test_the_host_is_also_closed_at_its_address_in_the_network_of_the_lab(production: Production) -> None:
+    reach = f"""timeout 5 bash -c "head -n 1 </dev/tcp/$(ip route | awk '/^default/ {{ print $3 }}')/{CACHE}" """
+    sh("lab up --allow none cluster.yaml")
+    on("manager-1", reach, fails=True)
+    assert production.take() == set()
+    sh("lab up --allow all cluster.yaml")
+    on("manager-1", reach)
+    assert production.take() == {f"host:{CACHE}"}
+
+
 def test_survival_trials_reach_nothing_after_a_reboot(production: Production) -> None:
     report = json.loads(sh("lab try --survive --only reboot --no-advice --swarms 1 --format json compose.yaml 2>errors || cat errors"))
     assert [trial["verdict"] for trial in report["trials"]] == ["survived"]

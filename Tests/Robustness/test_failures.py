@@ -194,6 +194,18 @@ def test_machines_thaw_after_the_script_of_a_checkpoint_is_killed() -> None:
     assert on("m1", "cat data") == "precious"
 
 
+def test_the_next_command_waits_for_the_checkpoint_of_a_killed_one_and_removes_it() -> None:
+    bring_up()
+    on("m1", "mkdir many && cd many && seq 30000 | xargs touch")
+    with subprocess.Popen(["lab", "checkpoint", "new"]) as process:
+        while not (folder() / "checkpoints/new/files.part").exists() and process.poll() is None:
+            time.sleep(0.002)
+        process.kill()
+    assert "new" not in sh("lab checkpoints").split()
+    assert on("m1", "cat data") == "precious"
+    assert not (folder() / "checkpoints/new").exists()
+
+
 def test_a_new_machine_outlasts_a_power_failure() -> None:
     sh("machine create m1 && machine kill m1 && timeout 240 machine start m1")
     try:

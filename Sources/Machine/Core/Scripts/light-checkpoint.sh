@@ -96,46 +96,65 @@ restore() {
     finish_rewind "$1"
 }
 
+main() {
+    case $verb in
+    save)
+        mount_groups
+        folders='' groups=''
+        while [ $# -gt 0 ]; do
+            [ ! -e "$2/$saved" ] || fail "${2##*/} already has it"
+            mkdir -p "$2/$checkpoint"
+            echo "$1" >"$2/$checkpoint/state"
+            if [ "$1" = on ]; then
+                [ -s "$2/group" ] || fail "${2##*/} was started by a former release: restart it"
+                groups="$groups$IFS/srv$(cat "$2/group")"
+            fi
+            folders=$folders$IFS$2
+            shift 2
+        done
+        trap 'set_frozen 0; each remove' EXIT
+        set_frozen 1
+        wait_until_frozen
+        each save
+        set_frozen 0
+        for folder in $folders; do
+            sync -f "$folder"
+            mv "$folder/$saved.part" "$folder/$saved"
+        done
+        trap - EXIT
+        ;;
+    prepare)
+        for folder; do [ -d "$folder/$saved" ] || fail "${folder##*/} has no such checkpoint"; done
+        trap 'each discard' EXIT
+        each prepare
+        for folder; do cat "$folder/$checkpoint/state"; done
+        trap - EXIT
+        ;;
+    restore) each restore ;;
+    remove)
+        thaw_after_save
+        each remove
+        ;;
+    esac
+}
+
+# A script goes on after its caller is killed, so the next one waits for it. The shell keeps the outer descriptors open.
+lock_and_run() { # FOLDER...
+    if [ $# -eq 0 ]; then
+        # shellcheck disable=SC2086
+        main $folders
+    # finish_rewind locks the folder itself. Without the machine, or on a full disk, there is nothing to wait for.
+    elif mkdir "$1/checkpoints" 2>/dev/null || [ -d "$1/checkpoints" ]; then
+        { flock 9; shift; lock_and_run "$@"; } 9<"$1/checkpoints"
+    else
+        shift
+        lock_and_run "$@"
+    fi
+}
+
 trap 'exit 1' HUP INT TERM PIPE
 IFS='
 '
 folders=$*
-case $verb in
-save)
-    mount_groups
-    folders='' groups=''
-    while [ $# -gt 0 ]; do
-        [ ! -e "$2/$saved" ] || fail "${2##*/} already has it"
-        mkdir -p "$2/$checkpoint"
-        echo "$1" >"$2/$checkpoint/state"
-        if [ "$1" = on ]; then
-            [ -s "$2/group" ] || fail "${2##*/} was started by a former release: restart it"
-            groups="$groups$IFS/srv$(cat "$2/group")"
-        fi
-        folders=$folders$IFS$2
-        shift 2
-    done
-    trap 'set_frozen 0; each remove' EXIT
-    set_frozen 1
-    wait_until_frozen
-    each save
-    set_frozen 0
-    for folder in $folders; do
-        sync -f "$folder"
-        mv "$folder/$saved.part" "$folder/$saved"
-    done
-    trap - EXIT
-    ;;
-prepare)
-    for folder; do [ -d "$folder/$saved" ] || fail "${folder##*/} has no such checkpoint"; done
-    trap 'each discard' EXIT
-    each prepare
-    for folder; do cat "$folder/$checkpoint/state"; done
-    trap - EXIT
-    ;;
-restore) each restore ;;
-remove)
-    thaw_after_save
-    each remove
-    ;;
-esac
+# shellcheck disable=SC2046
+lock_and_run $(echo "$folders" | grep '^/' | sort -u)

@@ -76,6 +76,17 @@ def test_a_stack_on_a_host_gets_the_variables_of_the_laptop(tmp_path: Path, monk
     assert "GREETING=it's $HOME" in lab("run", "--host", "root@big1", "--", "docker", "service", "inspect", "s_web", folder=tmp_path)
 
 
+def test_a_host_builds_under_the_name_of_the_folder_and_gets_no_file_that_a_build_ignores(tmp_path: Path) -> None:
+    project = tmp_path / "built"
+    project.mkdir()
+    files = {"compose.yaml": "services: {web: {build: .}}", "Dockerfile": "FROM scratch\nCOPY missing /", "app.py": "", "id.key": ""}
+    for name, text in (files | {".dockerignore": "*.key\nDockerfile"}).items():
+        (project / name).write_text(text)
+    assert "Building built-web " in lab("try", "--host", "root@big1", "--workers", "0", "compose.yaml", folder=project, status=2)
+    sent = on_host("big1", "LC_ALL=C ls -A $MACHINE_STORAGE_PATH/uploads/built-*/").split()
+    assert sent == [".dockerignore", "Dockerfile", "app.py", "compose.yaml"]
+
+
 def test_a_command_runs_on_the_host_with_the_files_of_the_laptop(tmp_path: Path) -> None:
     (tmp_path / "lab.yaml").write_text("{name: y, managers: 1}")
     (tmp_path / "test.sh").write_text("lab reset; docker node ls; exit 5")

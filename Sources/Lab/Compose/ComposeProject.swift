@@ -27,6 +27,11 @@ struct ComposeProject {
     /// Limits that also end circles of `include` and `extends`.
     private static let (deepestReference, maxFiles) = (16, 1000)
 
+    /// Returns the name that a folder has for its user. A remote host has a copy in `uploads`, with a digest after the name.
+    private static func name(of folder: URL) -> String {
+        folder.path.firstMatch(of: #/\/uploads\/([^\/]+)-[0-9a-f]{8}$/#).map { String($0.1) } ?? folder.lastPathComponent
+    }
+
     /// - Parameters:
     ///   - files: at least one. Later ones override earlier ones, and their paths are relative to the first.
     ///   - environment: the variables of the shell, which take precedence over those of `.env`.
@@ -39,7 +44,7 @@ struct ComposeProject {
             + files.reversed().map { file in
                 try ComposeFile.name(in: file).map { try variables.replaced(in: $0) }
             }
-        name = (names.compactMap(\.self).first { !$0.isEmpty } ?? folder.lastPathComponent).lowercased()
+        name = (names.compactMap(\.self).first { !$0.isEmpty } ?? Self.name(of: folder)).lowercased()
             .replacing(#/[^a-z0-9_-]+/#, with: "").replacing(#/^[_-]+/#, with: "")
         variables.values["COMPOSE_PROJECT_NAME"] = name
         self.variables = variables.values

@@ -1,7 +1,7 @@
 import Foundation
 import Glibc
 
-/// A blocking stream socket, independent of the event loops under test. Every call fails after ten seconds.
+/// A blocking stream socket, independent of the event loops under test. Every call has a time limit.
 final class StreamSocket: @unchecked Sendable {
     struct Failure: Error, CustomStringConvertible {
         var description: String
@@ -14,7 +14,8 @@ final class StreamSocket: @unchecked Sendable {
 
     init(descriptor: Int32) {
         self.descriptor = descriptor
-        var time = timeval(tv_sec: 10, tv_usec: 0)
+        // This limit only ends a test that hangs. Other tests can keep all threads of the gateway busy for many seconds.
+        var time = timeval(tv_sec: 120, tv_usec: 0)
         setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &time, socklen_t(MemoryLayout<timeval>.size))
         setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &time, socklen_t(MemoryLayout<timeval>.size))
     }

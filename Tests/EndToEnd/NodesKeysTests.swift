@@ -39,4 +39,25 @@ struct NodesKeysTests {
             try await cluster.nodes().last?.hasSuffix(" Reachable") == true
         }
     }
+
+    /// The node never hears that it was a worker, and the others no longer accept its keys.
+    @Test(arguments: Orchestrator.swarmdOnly)
+    func `a manager that was demoted and promoted while off joins the store anew`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 3)
+        // A line of the signature.
+        let former = try await cluster[1].sh("tail -n 3 /run/swarmd/peer/ca.crt | head -n 1")
+        try await cluster.powerOff([cluster[3]])
+        try await eventually("the manager is unreachable") { try await cluster.nodes().last?.hasSuffix(" Unreachable") == true }
+        try await cluster[1].sh("docker node demote node-3")
+        for host in cluster.hosts.dropLast() {
+            try await eventually("\(host.name) no longer trusts the former authority") {
+                try await !host.sh("cat /run/swarmd/peer/ca.crt").contains(former)
+            }
+        }
+        try await eventually("the node is promoted") { try await cluster[1].attempt("docker node promote node-3").succeeded }
+
+        try await cluster.powerOn([cluster[3]])
+        try await eventually("the node is a manager") { try await cluster.nodes().last == "node-3 Ready Active Reachable" }
+        try await eventually("the node reads the store") { try await cluster.nodes(at: cluster[3]).count == 3 }
+    }
 }

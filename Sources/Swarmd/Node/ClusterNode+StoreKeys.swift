@@ -1,4 +1,5 @@
 import FoundationEssentials
+import GRPCCore
 import IPAddresses
 import SwarmManager
 import SwarmModel
@@ -62,23 +63,39 @@ extension ClusterNode {
 
     /// Asks the other managers for the store's keys, and saves them.
     ///
-    /// - Returns: nil if this manager has them already.
+    /// - Returns: nil if this manager has them already, or is no member of the store any more.
     func missedStoreKeys() async throws -> ManagerKeys? {
         guard let record = state.node?.record, record.membership.managers.count > 1 else { return nil }
         // The others refuse an expired certificate. The manager's start holds up the regular renewal.
         if !record.credentials.identity.isValid(at: Date()) { try await renewCertificate() }
-        let request = WireJoinRequest.with {
-            $0.address = record.membership.advertiseAddress
-            $0.versions = .current
+        let runtime = state.node?.runningManager
+        guard let new = try await requestStoreKeys(for: record.membership.advertiseAddress) else {
+            // The node was demoted and promoted while it was away. etcd cannot find that out, because its peers refuse its certificate.
+            interruptManagerStart()
+            // In a task of its own, because the recovery cancels the caller.
+            Task(executorPreference: Task.executor) { await self.recoverFromRemoval(of: runtime) }
+            return nil
         }
-        let answer = try await managerClient.callAny(except: HostPort(record.membership.advertiseAddress)) {
-            try await WireMembership.Client(wrapping: $0).join(request, options: .within(.seconds(15)))
-        }
-        let new = try ManagerKeys(answer)
         guard let node = state.node, let saved = try files.credentialFolder.managerKeys(unlockKey: node.record.unlockKey),
             saved.dataKeys != new.dataKeys || saved.peer.authority != new.peer.authority
         else { return nil }
         try save(new, unlockKey: node.record.unlockKey)
         return new
+    }
+
+    /// - Returns: nil if the other managers have removed the member at this address.
+    private func requestStoreKeys(for address: String) async throws -> ManagerKeys? {
+        let request = WireJoinRequest.with {
+            $0.address = address
+            $0.versions = .current
+        }
+        let answer: WireJoinResponse? = try await managerClient.callAny(except: HostPort(address)) { client in
+            do {
+                return try await WireMembership.Client(wrapping: client).join(request, options: .within(.seconds(15)))
+            } catch let error as RPCError where error.reportsLostMembership {
+                return nil
+            }
+        }
+        return try answer.map { try ManagerKeys($0) }
     }
 }

@@ -82,4 +82,14 @@ extension RPCError {
 
     /// True if a manager has removed the refused node.
     public var reportsRemoval: Bool { metadata[stringValues: Self.removalKey].contains("1") }
+
+    private static let lostMembershipKey = "store-member-removed"
+
+    /// Returns the refusal of a manager that asks for the keys of a store from which its member was removed.
+    public static func notInStore(_ node: String) -> RPCError {
+        RPCError(code: .failedPrecondition, message: "node \(node) is no member of the store", metadata: [lostMembershipKey: "1"])
+    }
+
+    /// True if the refused manager has to join the store anew.
+    public var reportsLostMembership: Bool { metadata[stringValues: Self.lostMembershipKey].contains("1") }
 }

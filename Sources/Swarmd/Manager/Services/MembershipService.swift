@@ -28,7 +28,10 @@ struct MembershipService: WireMembership.SimpleServiceProtocol {
                 throw RPCError(code: .invalidArgument, message: "invalid address of the manager")
             }
             // A member of the store, which only asks for the present keys.
-            if request.peerAddress.isEmpty, node.manager != nil { return try await keys(for: node, at: address.host) }
+            if request.peerAddress.isEmpty {
+                guard node.manager != nil else { throw RPCError.notInStore(node.id) }
+                return try await keys(for: node, at: address.host)
+            }
             // The others may not trust the newest certificates yet.
             guard try await !view.latest().state.isReplacingStoreKeys else { throw Self.replacement }
             guard let peer = HostPort(request.peerAddress) else {

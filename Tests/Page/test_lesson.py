@@ -15,7 +15,7 @@ LESSON = ["--instance", "lesson", str(Path(__file__).parent / "lesson.yaml")]
 @pytest.fixture(scope="module")
 def address() -> Iterator[str]:
     try:
-        with serving("learn", "--page", "--no-browser", "--trust", "--language", "en", *LESSON) as address:
+        with serving("learn", "--page", "--no-browser", "--trust", "--light", "--language", "en", *LESSON) as address:
             yield address
     finally:
         lab("down", *LESSON)

@@ -21,7 +21,8 @@ def checkpoints() -> set[str]:
 
 
 def leftovers() -> list[str]:
-    """Returns everything of machines and labs that still exists."""
+    """Returns everything of machines and labs that still exists when the cache is empty."""
+    sh("machine image rm labs")
     domains = sh("for driver in qemu lxc; do virsh -q -c $driver:///system list --all --name; done").split()
     files = [*STORE.glob("machines/*/"), *STORE.glob("labs/life*"), *STORE.glob("labs/*.reserve"), *POOL.glob("*/m[0-9]*")]
     return domains + sh("virsh -q net-list --all --name").split() + [str(file) for file in files]

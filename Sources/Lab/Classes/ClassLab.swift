@@ -61,14 +61,14 @@ public struct ClassLab: Sendable {
         guard finished > 0, lab.topology.isLesson, known == nil || !isIntact else {
             var options = LabUp.Options()
             options.acceptsFormerMachines = true
-            _ = try await LabUp(lab, options: options).run()
+            _ = try await LabStart(lab, options: options).run()
             // A later start does not repeat steps of another host.
             try lab.store.save(known ?? LessonProgress(), of: lab.name)
             return
         }
         let undo = LessonUndo(lab: lab)
         // An interrupted attempt has done some of the steps.
-        if wasThere { try await undo.createAgain() } else { _ = try await LabUp(lab).run() }
+        if wasThere { try await undo.createAgain() } else { _ = try await LabStart(lab).run() }
         var progress = known ?? LessonProgress()
         (progress.position, _) = try await undo.repeatSteps(after: .init(step: 0, name: ""), until: finished + 1)
         try lab.store.save(progress, of: lab.name)

@@ -34,6 +34,8 @@ public struct CreateRequest: Sendable {
     public var image: String?
     /// Boots the machine instead of forking it from a template.
     public var startsCold = false
+    /// Gives the disks names of their own, so that a later machine can have this one's name while it is parked.
+    package var isParkable = false
     public var orchestrator = Orchestrator.engine
     public var imageOrder = ImageOrder.publicFirst
     /// False creates the machine although a firewall blocks it.

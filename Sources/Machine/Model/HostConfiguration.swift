@@ -111,6 +111,8 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
     public var domainUUID: String?
     /// nil means the machine's name.
     package var domainName: String?
+    /// The beginning of the names of the machine's volumes in the storage pool; nil means the name of its domain.
+    package var diskName: String?
     /// Digest of the guest image or the cloud image below the machine's disk.
     public var image: String?
     /// nil for a machine of the guest image.
@@ -166,6 +168,7 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
         try read(.macAddress, into: &macAddress)
         try read(.domainUUID, into: &domainUUID)
         try read(.domainName, into: &domainName)
+        try read(.diskName, into: &diskName)
         try read(.image, into: &image)
         try read(.system, into: &system)
         try read(.template, into: &template)
@@ -209,6 +212,7 @@ public struct DriverConfiguration: Codable, Sendable, Equatable {
         case macAddress = "MACAddress"
         case domainUUID = "DomainUUID"
         case domainName = "DomainName"
+        case diskName = "DiskName"
         case image = "Image"
         case system = "System"
         case template = "Template"

@@ -57,6 +57,17 @@ public struct ImagePrefetch: Sendable {
         }
     }
 
+    /// Returns a text that changes whenever the name stands for another image; nil if machines cannot get one.
+    public func version(of image: String) async throws -> String? {
+        guard !image.contains("@") else { return image }
+        func kept() -> String? {
+            sources.keptDigest(of: LoadedImage.repository(of: image), tag: LoadedImage.tag(of: image), order: order)?.description
+        }
+        do { return try await fetch(image) ?? kept() } catch let failure as Failure {
+            return failure.isHubUnreachable ? kept() : nil
+        }
+    }
+
     private func fetch(_ repository: String, _ reference: String, from hub: HubCache, as name: String) async throws -> String {
         let digest =
             if let pinned = ContentDigest(reference) { pinned } else { try await hub.lastDigest(of: repository, tag: reference) }

@@ -88,6 +88,12 @@ struct ImageSources: Sendable {
         }
     }
 
+    /// Returns the manifest that a tag has after ``keep(_:reference:order:)``.
+    func keptDigest(of repository: String, tag: String, order: ImageOrder) -> ContentDigest? {
+        localDigest(of: repository, tag: tag, order: order) ?? hub.storage.completeDigest(of: repository, tag: tag)
+            ?? served.digest(of: repository, tag: tag)
+    }
+
     /// Returns the manifest that comes before Docker Hub's.
     private func localDigest(of repository: String, tag: String, order: ImageOrder) -> ContentDigest? {
         if let own = loaded.compactMap({ $0.digest(of: repository, tag: tag) }).first { return own }

@@ -1,5 +1,6 @@
 import Foundation
 import MachineHost
+import Processes
 
 /// Images that only some machines of a store get, in `<store>/loaded/OWNER`. For these machines, they come before all others.
 public struct PrivateImages: Sendable {
@@ -31,6 +32,21 @@ public struct PrivateImages: Sendable {
     public func grant(to machines: [String]) throws {
         try MachineStore.makeFolder(folder)
         try Data(machines.joined(separator: "\n").utf8).write(to: list, options: .atomic)
+    }
+
+    /// Copies the images to a new folder, if there are any. Their files are replaced but never changed, so links suffice.
+    public func save(to copy: URL) async throws { try await Self.link(folder, to: copy) }
+
+    /// Replaces the images by those that ``save(to:)`` has copied.
+    public func restore(from copy: URL) async throws {
+        try remove()
+        try await Self.link(copy, to: folder)
+    }
+
+    private static func link(_ source: URL, to target: URL) async throws {
+        guard FileManager.default.fileExists(atPath: source.path) else { return }
+        try MachineStore.makeFolder(target.deletingLastPathComponent())
+        try await Command("cp", ["--archive", "--link", "--no-target-directory", source.path, target.path]).output()
     }
 
     /// Does nothing if there are none.

@@ -38,6 +38,9 @@ package final class FakeFleet: Fleet, Sendable {
         /// The closed networks, by their names.
         package var policies: [String: NetworkPolicy] = [:]
         package var refusals: Set<Refusal> = []
+        /// The digests of images, by their names.
+        package var publishedImages: [String: String] = [:]
+        package var parking: (any MachineParking)?
         package var nextAddress = 101
         package var concurrent = 0
         package var mostConcurrent = 0
@@ -286,6 +289,10 @@ package final class FakeFleet: Fleet, Sendable {
         return nil
     }
 
+    package func version(ofImage image: String, for lab: String, order: ImageOrder) async throws -> String? {
+        state.withLock { $0.publishedImages[image] }
+    }
+
     package func close(network: String, of members: [String], with policy: NetworkPolicy) async throws {
         state.withLock { $0.policies[network] = policy }
         try store.withLock { $0 }?.save(policy, of: network)
@@ -301,6 +308,8 @@ package final class FakeFleet: Fleet, Sendable {
     package func refusals(in network: String, since: Date) async throws -> Set<Refusal> { state.withLock { $0.refusals } }
 
     package func revive(_ name: String) async throws -> Bool { false }
+
+    package var parking: (any MachineParking)? { state.withLock { $0.parking } }
 
     package var processor: String? { state.withLock { $0.processor } }
 

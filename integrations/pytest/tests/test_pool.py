@@ -7,20 +7,22 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from pytest_swarmlab import CommandFailed, folders, pool
+from pytest_swarmlab import CommandFailed, folders, pool, slots
 
 
 class FakeSwarm:
     """Stands for a swarm of virtual machines, which have checkpoints, or of light ones."""
 
     log: list[str]
+    instances: list[str]
     is_light: bool
     fails_to_reset: bool
     saved: list[str]
     """The swarms for which a checkpoint was tried."""
 
     def __init__(self, file: Path, instance: str) -> None:
-        self.number = instance.rsplit("-", 1)[1]
+        self.instances.append(instance)
+        self.number = str(len(self.instances))
         self.can_reset = False
 
     def create(self, with_checkpoint: bool, start: object) -> None:
@@ -46,14 +48,15 @@ def store(monkeypatch: pytest.MonkeyPatch, tmp_path_factory: pytest.TempPathFact
 @pytest.fixture
 def fake(monkeypatch: pytest.MonkeyPatch) -> type[FakeSwarm]:
     monkeypatch.setattr(pool, "Swarm", FakeSwarm)
-    monkeypatch.setattr(pool, "run", lambda *command: "")
+    monkeypatch.setattr(slots, "run", lambda *command: "")
+    FakeSwarm.instances = []
     FakeSwarm.log, FakeSwarm.is_light, FakeSwarm.fails_to_reset, FakeSwarm.saved = [], False, False, []
     return FakeSwarm
 
 
 def use(spares: int, tests: int) -> list[str]:
     """Returns the numbers of the swarms that successive tests get."""
-    swarms = pool.Pool(Path("cluster.yaml"), "main", spares, resets=True)
+    swarms = pool.Pool(Path("cluster.yaml"), spares, resets=True)
     numbers = []
     for _ in range(tests):
         swarm = swarms.take()
@@ -84,29 +87,59 @@ def test_a_swarm_that_cannot_be_reset_is_replaced(fake: type[FakeSwarm]) -> None
     assert use(spares=1, tests=3)[2] == "3"
 
 
-def test_swarms_of_a_killed_run_are_removed_even_if_they_are_locked_at_first(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_next_run_has_the_same_instances(fake: type[FakeSwarm]) -> None:
+    use(spares=1, tests=2)
+    use(spares=1, tests=2)
+    assert fake.instances[:2] == fake.instances[2:]
+    assert len(set(fake.instances)) == 2
+
+
+def first_instance(monkeypatch: pytest.MonkeyPatch) -> str:
+    monkeypatch.setattr(slots, "run", lambda *command: "")
+    slot = slots.Slot.take()
+    slot.release()
+    return slot.instance
+
+
+def test_a_swarm_of_a_killed_run_that_is_still_locked_is_avoided_and_removed_later(
+    fake: type[FakeSwarm], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    instance = first_instance(monkeypatch)
     attempts: list[str] = []
 
     def run(*command: str) -> str:
         if command == ("lab", "ls"):
-            return f"cluster 3/3 up c.yaml pytest-99999999-gw0-1  \ncluster 3/3 up c.yaml pytest-{os.getpid()}-main-1\n"
+            return f"cluster 3/3 up c.yaml {instance}  \ncluster 3/3 up c.yaml pytest-other-1\n"
         attempts.append(command[3])
         raise CommandFailed("another lab command is using the lab")
 
-    monkeypatch.setattr(pool, "run", run)
-    pool.Pool(Path("cluster.yaml"), "main", 0, resets=False).close()
-    assert attempts == ["pytest-99999999-gw0-1"] * 2
+    monkeypatch.setattr(slots, "run", run)
+    swarms = pool.Pool(Path("cluster.yaml"), 0, resets=False)
+    swarms.take()
+    attempts.clear()
+    swarms.close()
+    assert attempts == [instance]
+    assert instance not in fake.instances
 
 
-def test_swarms_of_a_run_in_another_container_stay_until_it_ends(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(pool, "run", lambda *command: "cluster 3/3 up c.yaml pytest-99999999-main-1\n")
-    script = "import os; os.getpid = lambda: 99999999; from pytest_swarmlab import runs; runs.announce(); print(flush=True); input()"
+def test_swarms_of_another_run_stay_until_it_ends(monkeypatch: pytest.MonkeyPatch) -> None:
+    instance = first_instance(monkeypatch)
+    commands: list[str] = []
+
+    def run(*command: str) -> str:
+        commands.append(command[1])
+        return f"cluster 3/3 up c.yaml {instance}\n"
+
+    monkeypatch.setattr(slots, "run", run)
+    script = "from pytest_swarmlab import slots; slot = slots.Slot(1); print(flush=True); input()"
     environment = os.environ | {"PYTHONPATH": str(Path(pool.__file__).parents[1])}
     with subprocess.Popen([sys.executable, "-c", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment) as other:
         assert other.stdout and other.stdout.readline() == b"\n"
-        assert pool.abandoned_labs() == []
+        slots.remove_abandoned_labs()
+        assert "down" not in commands
         other.kill()
-    assert pool.abandoned_labs() == [("cluster", "pytest-99999999-main-1")]
+    slots.remove_abandoned_labs()
+    assert "down" in commands
 
 
 def test_only_folders_of_ended_runs_are_removed(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
@@ -121,7 +154,7 @@ def test_only_folders_of_ended_runs_are_removed(monkeypatch: pytest.MonkeyPatch,
 
 
 def test_swarms_that_are_left_up_are_not_removed(fake: type[FakeSwarm]) -> None:
-    swarms = pool.Pool(Path("cluster.yaml"), "main", 0, resets=False)
+    swarms = pool.Pool(Path("cluster.yaml"), 0, resets=False)
     swarms.leave(swarms.take())
     swarms.close()
     assert fake.log == ["create 1"]

@@ -24,7 +24,7 @@ struct NeededFiles {
     var variables: StackVariables {
         var stacks = stacks
         if use.placement == .creating, let found = lab {
-            stacks += found.topology.steps.map(NamedFiles(of: found.topology, file: found.file).stackFiles)
+            stacks += found.topology.allSteps.map(NamedFiles(of: found.topology, file: found.file).stackFiles)
         }
         return StackVariables(of: stacks, environment: CommandContext.current.environment)
     }

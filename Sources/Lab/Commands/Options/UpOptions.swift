@@ -40,6 +40,9 @@ struct UpOptions: ParsableArguments {
 
     @OptionGroup var network: AllowOptions
 
+    @ArgumentParser.Flag(help: "Build the lab and run its set-up, although the cache has them.")
+    var fresh = false
+
     @Option(help: "Number of machines to create in parallel.")
     var parallel = 4
 
@@ -80,6 +83,9 @@ struct UpOptions: ParsableArguments {
     }
 
     var lab: LabUp.Options {
-        .init(parallel: parallel, keepsOnFailure: keepOnFailure, timeout: swarmTimeout?.duration ?? .seconds(600))
+        var options = LabUp.Options(
+            parallel: parallel, keepsOnFailure: keepOnFailure, timeout: swarmTimeout?.duration ?? .seconds(600))
+        options.isFresh = fresh
+        return options
     }
 }

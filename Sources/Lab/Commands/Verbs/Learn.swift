@@ -166,7 +166,7 @@ struct Learn: LabVerb {
         } else {
             var settings = up.lab
             settings.acceptsFormerMachines = true
-            _ = try await LabUp(workspace, options: settings).run()
+            _ = try await LabStart(workspace, options: settings).run()
         }
         if let seed = workspace.topology.seed { events(.note("The seed is \(seed): --seed \(seed) gives the same swarm again")) }
         return workspace

@@ -203,7 +203,7 @@ struct Run: LabVerb {
 
     /// Removes the lab of a killed run, before the new one takes over its settings.
     private func removeAbandoned(_ name: String) async throws {
-        guard try options.store.load(name)?.isTemporary == true else { return }
+        guard try options.store.load(name)?.isAbandonedIfUnlocked == true else { return }
         let lock = try options.store.lock(name)
         defer { lock.release() }
         let progress = ProgressPrinter(file: name, stream: format == .json ? .errors : .output)

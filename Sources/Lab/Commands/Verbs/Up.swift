@@ -6,7 +6,7 @@ import MachineHost
 
 struct Up: ReportingVerb {
     static let configuration = CommandConfiguration(
-        abstract: "Bring a lab up: create, start or resume its machines and form the swarm.",
+        abstract: "Bring a lab up: create, start or resume its machines, form the swarm and run the set-up.",
         discussion: "Run it again to repair a lab; anything that matches the lab file stays as it is.")
 
     @OptionGroup var options: LabOptions
@@ -45,7 +45,7 @@ struct Up: ReportingVerb {
         let lab = former == nil ? lab : try await removeFormerLab()
         return try await options.withLockedLab(lab, up: up, system: systems.list.only()) { workspace, progress in
             let start = Instant.now
-            let summary = try await LabUp(workspace, options: up.lab).run()
+            let summary = try await LabStart(workspace, options: up.lab).run()
             progress.finish()
             // In a pipe, every change has already been printed as an event.
             if Terminal.isOutputTerminal { summary.swarm.forEach(Terminal.print) }

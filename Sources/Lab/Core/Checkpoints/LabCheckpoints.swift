@@ -25,13 +25,15 @@ public struct LabCheckpoints: Sendable {
     /// All complete checkpoints, oldest first.
     ///
     /// - Throws: ``LabError`` if the lab is not up.
-    public func all() throws -> [Checkpoint] { try lab.store.loadUp(lab.name).checkpoints.filter(\.isComplete) }
+    public func all() throws -> [Checkpoint] {
+        try lab.store.loadUp(lab.name).checkpoints.filter { $0.isComplete && !$0.isStage }
+    }
 
     /// - Throws: ``LabError`` with the existing names if there is no such checkpoint.
     public func find(_ name: String) throws -> Checkpoint {
         let state = try lab.store.loadUp(lab.name)
         if let checkpoint = state.checkpoint(name) { return checkpoint }
-        let names = state.checkpoints.filter(\.isComplete).map(\.name)
+        let names = try all().map(\.name)
         guard !names.isEmpty else {
             throw LabError(
                 "lab \"\(lab.name)\" has no checkpoints; create one with lab checkpoint \(lab.name) NAME")
@@ -240,11 +242,7 @@ public struct LabCheckpoints: Sendable {
         }
     }
 
-    private func updateState(_ change: (inout LabState) -> Void) throws {
-        var state = try lab.store.loadUp(lab.name)
-        change(&state)
-        try lab.store.save(state)
-    }
+    private func updateState(_ change: (inout LabState) -> Void) throws { try lab.store.update(lab.name, change) }
 }
 
 extension LabCheckpoints.RewindResult {

@@ -24,9 +24,9 @@ enum StepChanges {
         return changes + edited.keys.sorted()
     }
 
-    /// Returns the digests of the files that the first steps read, by their paths.
+    /// Returns the digests of the files that the set-up and the first steps read, by their paths.
     static func digests(ofFilesIn topology: Topology, file: URL, until count: Int) -> [String: String] {
-        let (named, steps) = (NamedFiles(of: topology, file: file), topology.steps.prefix(count))
+        let (named, steps) = (NamedFiles(of: topology, file: file), topology.setup.map(\.step) + topology.steps.prefix(count))
         // A command may also name the files that it writes.
         let programs = steps.flatMap(named.ofCommands).filter { file in
             file.isFile

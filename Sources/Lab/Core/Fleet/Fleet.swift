@@ -88,6 +88,9 @@ public protocol Fleet: Sendable {
     /// Removes a checkpoint, complete or not. Does nothing if it does not exist.
     func removeCheckpoint(_ checkpoint: String, of machines: [String]) async throws
 
+    /// Nil if the machines cannot be kept in the cache.
+    var parking: (any MachineParking)? { get }
+
     /// Runs a command as `docker-machine ssh NAME` does: in the login shell of the user `docker`.
     ///
     /// - Throws: ``CommandTimedOut`` after `timeout`, or another error if the machine cannot be reached. A failed command is
@@ -127,6 +130,9 @@ public protocol Fleet: Sendable {
     /// - Returns: the name under which they pull it from the cache; nil if that is its own.
     func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String?
 
+    /// Returns a text that changes whenever the name of a published image stands for another one; nil if it cannot be had.
+    func version(ofImage image: String, for lab: String, order: ImageOrder) async throws -> String?
+
     /// Closes a network, or changes its policy. It need not exist yet.
     ///
     /// - Parameter members: the machines that may be on it already.
@@ -161,6 +167,8 @@ public protocol Fleet: Sendable {
 }
 
 extension Fleet {
+    public var parking: (any MachineParking)? { nil }
+
     public func stream(_ command: String, on name: String, timeout: Duration, output: @escaping OutputHandler) async throws
         -> Int32
     {

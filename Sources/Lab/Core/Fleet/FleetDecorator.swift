@@ -61,6 +61,9 @@ extension FleetDecorator {
     package func refusals(in network: String, since: Date) async throws -> Set<Refusal> {
         try await fleet.refusals(in: network, since: since)
     }
+    package func version(ofImage image: String, for lab: String, order: ImageOrder) async throws -> String? {
+        try await fleet.version(ofImage: image, for: lab, order: order)
+    }
     package func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String? {
         try await fleet.prefetch(image, for: lab, order: order)
     }

@@ -1,4 +1,6 @@
 extension LibvirtFleet {
+    public var parking: (any MachineParking)? { machines }
+
     public func suspend(_ names: [String]) async throws { try await machines.suspend(names) { _ in } }
 
     public func resume(_ names: [String], log: @escaping @Sendable (String) -> Void) async throws {

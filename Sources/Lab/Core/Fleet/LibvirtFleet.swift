@@ -159,8 +159,16 @@ public struct LibvirtFleet: Fleet {
     public func standInNotice(about names: [String]) -> String? { StandInRecord(store: machines.store).notice(about: names) }
 
     public func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String? {
+        try await images(for: lab, order).fetch(image)
+    }
+
+    public func version(ofImage image: String, for lab: String, order: ImageOrder) async throws -> String? {
+        try await images(for: lab, order).version(of: image)
+    }
+
+    private func images(for lab: String, _ order: ImageOrder) throws -> ImagePrefetch {
         let logins = DockerLogins(clientFolder: ImageEngine.clientFolder())
-        return try await ImagePrefetch(store: machines.store, owner: lab, order: order, logins: logins).fetch(image)
+        return try ImagePrefetch(store: machines.store, owner: lab, order: order, logins: logins)
     }
 
     public func close(network: String, of members: [String], with policy: NetworkPolicy) async throws {

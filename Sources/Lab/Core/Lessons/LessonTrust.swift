@@ -25,7 +25,7 @@ public struct LessonTrust: Sendable {
         let (topology, here) = (found.topology, found.file.deletingLastPathComponent())
         let files = NamedFiles(of: topology, file: found.file)
         let shared = topology.machines.flatMap(\.request.folders).map { $0.resolved(in: here) }
-        var lines = topology.steps.flatMap(\.hostCommands).map { "runs \($0.trimmed)" }
+        var lines = topology.allSteps.flatMap(\.hostCommands).map { "runs \($0.trimmed)" }
         // Constants become a part of these commands.
         let constants = lines.flatMap { VariableText($0).references }.compactMap { name in
             (topology.choices[name] ?? topology.variables[name].map { [$0] }).map {
@@ -33,11 +33,11 @@ public struct LessonTrust: Sendable {
             }
         }
         lines += constants + shared.map { "lets its machines \($0.isReadOnly ? "read" : "read and change") \($0.host)" }
-        let copied = (files.ofMachines + topology.steps.flatMap(files.ofStack)).map { $0.resolvingSymlinksInPath().path }
+        let copied = (files.ofMachines + topology.allSteps.flatMap(files.ofStack)).map { $0.resolvingSymlinksInPath().path }
         lines += copied.filter { path in !shared.contains { $0.host == path } && FileManager.default.fileExists(atPath: path) }
             .map { "gives its machines \($0)" }
         if topology.deploysStacks { lines.append("gives its machines your images and variables that its Compose files name") }
-        let ofBuilds = topology.steps.map(files.stackFiles).flatMap(NamedFiles.ofBuilds).filter(\.isFile)
+        let ofBuilds = topology.allSteps.map(files.stackFiles).flatMap(NamedFiles.ofBuilds).filter(\.isFile)
         lines += (files.contexts.map(\.folder) + ofBuilds).map { "builds an image from \($0.path)" }
         lines += topology.images.map { "gives its machines your image \($0)" }
         var seen: Set<String> = []
@@ -51,7 +51,10 @@ public struct LessonTrust: Sendable {
 
     private var record: URL {
         let programs = StepChanges.digests(ofFilesIn: found.topology, file: found.file, until: found.topology.steps.count)
-        let parts = [found.source] + effects + programs.sorted { $0.key < $1.key }.map(\.value)
+        let sources = found.topology.setup.flatMap { $0.sources ?? [] }.map(found.file.deletingLastPathComponent().resolving)
+        let parts =
+            [found.source] + effects + programs.sorted { $0.key < $1.key }.map(\.value)
+            + sources.map { (try? SourceTree($0, without: found.file).digest) ?? "" }
         return folder.appending(path: SHA256.hash(data: Data(parts.joined(separator: "\0").utf8)).hexadecimal)
     }
 }

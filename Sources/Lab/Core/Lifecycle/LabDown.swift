@@ -1,13 +1,15 @@
 import LabFile
 import MachineHost
 
-/// Removes a lab: its machines, checkpoints and state.
+/// Removes a lab: its machines, checkpoints and state. The ``LabCache`` keeps what the machines were after the set-up.
 public struct LabDown: Sendable {
     let name: String
     let fleet: any Fleet
     let store: LabStore
     let parallel: Int
     let events: LabEvents
+    /// False keeps nothing for the next start.
+    public var fillsCache = true
 
     public init(_ name: String, fleet: any Fleet, store: LabStore, parallel: Int = 4, events: @escaping LabEvents = { _ in }) {
         self.name = name
@@ -24,11 +26,13 @@ public struct LabDown: Sendable {
     public func run() async throws -> [String] {
         guard let state = try store.load(name) else { return [] }
         await store.endRun(of: name)
-        let present = try await fleet.machines().map(\.name).filter(state.machines.contains)
+        let machines = try await fleet.machines().filter { state.machines.contains($0.name) }
+        let present = machines.map(\.name)
         if let notice = fleet.standInNotice(about: present) { events(.note(notice)) }
         // A killed command leaves machines that run, but are not listed yet.
         for machine in state.machines where !present.contains(machine) { try await fleet.remove(machine) }
-        var remaining = present
+        let parked = await park(state, machines)
+        var remaining = present.filter { !parked.contains($0) }
         // The cause of a failure may be temporary.
         do {
             for _ in 1...3 where !remaining.isEmpty { remaining = try await remove(remaining) }
@@ -51,9 +55,29 @@ public struct LabDown: Sendable {
 
     /// Removes the lab if a killed run has left it. The caller holds the lab's lock, which shows that this run is over.
     public func runIfAbandoned() async throws {
-        guard try store.load(name)?.isTemporary == true else { return }
+        guard try store.load(name)?.isAbandonedIfUnlocked == true else { return }
         events(.note("Removing lab \"\(name)\", which an interrupted run has left"))
         _ = try await run()
+    }
+
+    /// Returns the machines that are in the cache now. After a failure, they are removed like the others.
+    private func park(_ state: LabState, _ machines: [FleetMachine]) async -> [String] {
+        guard state.stages.first?.checkpoint != nil else { return [] }
+        do {
+            return try await uninterrupted {
+                guard fillsCache, let cache = try LabCache(fleet, store) else { return [] }
+                events(.machine("cache", "keeping the machines as they were after the set-up"))
+                let parked = try await cache.park(state, among: machines)
+                try await cache.parking.trimParked(to: cache.limit, leaving: 0)
+                let isKept = !parked.isEmpty && cache.entries(of: name).first?.lab.stages.first == state.stages.first
+                events(.machineDone("cache", isKept ? "keeps the lab for its next start" : "does not keep the lab"))
+                for machine in parked { events(.machineDone(machine, "removed")) }
+                return parked
+            }
+        } catch {
+            events(.machineDone("cache", "does not keep the lab: \(error)"))
+            return []
+        }
     }
 
     /// Removes machines, and continues after failures. A cancellation leaves each machine whole, or removed.

@@ -16,6 +16,8 @@ public struct LabUp: Sendable {
         public var timeout: Duration
         /// Only names the ``MachineChanges``, so that a learner can go on after an upgrade of the lesson.
         public var acceptsFormerMachines = false
+        /// Builds the lab although the cache has it.
+        public var isFresh = false
 
         public init(parallel: Int = 4, keepsOnFailure: Bool = false, timeout: Duration = .seconds(600)) {
             self.parallel = parallel
@@ -29,13 +31,18 @@ public struct LabUp: Sendable {
         public var created: [String] = []
         public var started: [String] = []
         public var resumed: [String] = []
+        /// True if the machines came from the cache.
+        public var isFromCache = false
+        /// The number of steps of the set-up that have run.
+        public var setupSteps = 0
         /// Machines with a new version of swarmd.
         public var updated: [String] = []
         /// Changes to the swarm, one line each.
         public var swarm: [String] = []
 
         public var isNothing: Bool {
-            created.isEmpty && started.isEmpty && resumed.isEmpty && updated.isEmpty && swarm.isEmpty
+            created.isEmpty && started.isEmpty && resumed.isEmpty && updated.isEmpty && swarm.isEmpty && !isFromCache
+                && setupSteps == 0
         }
     }
 
@@ -68,22 +75,7 @@ public struct LabUp: Sendable {
         }
         let images = try await LocalImage.find(lab.topology.images, in: lab.file.deletingLastPathComponent())
 
-        var state = before ?? LabState(name: lab.name, file: lab.file.path, source: lab.source)
-        state.machineSettings = changes.settings(of: present, after: before)
-        state.file = lab.file.path
-        state.replaceSource(by: lab.source)
-        state.orchestrator = lab.topology.orchestrator
-        state.isLight = lab.topology.isLight
-        state.hasShortTimers = !lab.topology.isFaithful
-        state.engineVersion = lab.topology.engine?.argument
-        state.system = lab.topology.system?.argument
-        state.seed = lab.topology.seed
-        state.allowed = lab.allowedByOption
-        state.isTemporary = lab.isTemporary
-        // Save the names before creating machines, so that `lab down` can remove them after a crash.
-        state.machines = state.machines + lab.topology.machines.map(\.name).filter { !state.machines.contains($0) }
-        state.isComplete = false
-        try lab.store.save(state)
+        var state = try record(after: before, settings: changes.settings(of: present, after: before))
 
         let created = Mutex<[String]>([])
         do {
@@ -108,6 +100,28 @@ public struct LabUp: Sendable {
             try await rollBack(created.withLock { $0 }, to: before, after: error)
             throw error
         }
+    }
+
+    /// Saves the state of a lab that is coming up.
+    @discardableResult
+    func record(after before: LabState?, settings: [String: [String: String]]) throws -> LabState {
+        var state = before ?? LabState(name: lab.name, file: lab.file.path, source: lab.source)
+        state.machineSettings = settings
+        state.file = lab.file.path
+        state.replaceSource(by: lab.source)
+        state.orchestrator = lab.topology.orchestrator
+        state.isLight = lab.topology.isLight
+        state.hasShortTimers = !lab.topology.isFaithful
+        state.engineVersion = lab.topology.engine?.argument
+        state.system = lab.topology.system?.argument
+        state.seed = lab.topology.seed
+        state.allowed = lab.allowedByOption
+        state.isTemporary = lab.isTemporary
+        // Save the names before creating machines, so that `lab down` can remove them after a crash.
+        state.machines = state.machines + lab.topology.machines.map(\.name).filter { !state.machines.contains($0) }
+        state.isComplete = false
+        try lab.store.save(state)
+        return state
     }
 
     /// Gives a resumed swarm time to recover by itself, before `SwarmFormation` repairs it.

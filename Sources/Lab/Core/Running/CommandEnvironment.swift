@@ -19,21 +19,26 @@ struct CommandEnvironment {
         for machine in machines {
             variables[Self.addressVariable(of: machine.name)] = machine.address ?? machine.reservedAddress
         }
-        let running = machines.filter { $0.state == .running }.map(\.name)
+        variables.merge(try await Self.logins(to: lab, in: lab.store.runFolder(lab.name))) { $1 }
         return variables.merging([
-            "LAB": lab.name, CommandRun.variable: run.id,
-            "LAB_MACHINES": machines.map(\.name).joined(separator: " "),
-            "LAB_SSH_CONFIG": try write(await lab.sshConfiguration(of: running), to: "ssh-config"),
-            "ANSIBLE_INVENTORY": try write(await AnsibleInventory(of: lab).text, to: "inventory.yaml"),
+            "LAB": lab.name, CommandRun.variable: run.id, "LAB_MACHINES": machines.map(\.name).joined(separator: " "),
         ]) { $1 }
+    }
+
+    /// Writes the files with which ssh and Ansible reach the machines, and returns the variables that name them.
+    static func logins(to lab: Workspace, in folder: URL) async throws -> [String: String] {
+        let running = try await lab.machines().filter { $0.state == .running }.map(\.name)
+        return [
+            "LAB_SSH_CONFIG": try write(await lab.sshConfiguration(of: running), to: folder.appending(path: "ssh-config")),
+            "ANSIBLE_INVENTORY": try write(await AnsibleInventory(of: lab).text, to: folder.appending(path: "inventory.yaml")),
+        ]
     }
 
     static func addressVariable(of machine: String) -> String {
         "LAB_ADDRESS_" + machine.uppercased().map { $0.isLetter || $0.isNumber ? $0 : "_" }
     }
 
-    private func write(_ text: String, to name: String) throws -> String {
-        let file = lab.store.runFolder(lab.name).appending(path: name)
+    private static func write(_ text: String, to file: URL) throws -> String {
         try Data(text.utf8).write(to: file)
         return file.path
     }

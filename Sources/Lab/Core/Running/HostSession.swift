@@ -30,10 +30,12 @@ package struct HostSession: Sendable {
     }
 
     /// The session of a lab's host steps, which begins in the folder of its file.
-    init(of lab: Workspace, content: String?) throws {
+    ///
+    /// - Parameter content: nil continues the session of the set-up.
+    init(of lab: Workspace, content: String?, adding variables: [String: String] = [:]) throws {
         try self.init(
-            directory: lab.file.deletingLastPathComponent(), environment: lab.environment,
-            content: content.map { StoredSession.migrated($0, of: lab) })
+            directory: lab.file.deletingLastPathComponent(), environment: lab.environment.adding(variables),
+            content: (content ?? lab.lastStage?.session).map { StoredSession.migrated($0, of: lab) })
     }
 
     /// Returns the session of a script or a test command. Docker's client reaches the first manager, unless a step has chosen an engine.

@@ -55,7 +55,7 @@ public struct LabRun: Sendable {
             try LabReset(lab).record(hasRunTests: false)
         } else {
             try await checkStepsCanCreate()
-            let summary = try await LabUp(lab, options: options.up).run()
+            let summary = try await LabStart(lab, options: options.up).run()
             if !wasUp || !summary.isNothing { lab.events(.note("Lab \"\(lab.name)\" is up")) }
             if options.runner.createsCheckpoints { try await removeStepCheckpoints() }
             let isTest = runner.command != nil || !runner.scripts.isEmpty
@@ -99,6 +99,7 @@ public struct LabRun: Sendable {
             )
         }
         try await MachineChanges(lab).refuse()
+        try await LabStart(lab).checkSetup()
         let changes = try StepChanges.since(checkpoint, in: lab)
         guard changes.isEmpty else {
             throw LabError(
@@ -163,7 +164,7 @@ public struct LabRun: Sendable {
     /// Refuses mistakes in Compose files before anything is created, unless a command on the host may still write them, or set a variable.
     private func checkStacks() throws {
         guard options.from == nil, options.runner.only == nil else { return }
-        for step in lab.topology.steps {
+        for step in lab.topology.allSteps {
             if case .run(_, on: .host) = step.action { return }
             guard case .deploy(let files, let name) = step.action else { continue }
             _ = try lab.stack(files, name: name, environment: ProcessInfo.processInfo.environment)
@@ -172,7 +173,7 @@ public struct LabRun: Sendable {
 
     /// Refuses a program that is missing before anything is created, unless a command on the host may still provide it.
     private func checkCommand() throws {
-        for case .run(_, on: .host) in lab.topology.steps.map(\.action) { return }
+        for case .run(_, on: .host) in lab.topology.allSteps.map(\.action) { return }
         try options.runner.command?.check()
     }
 

@@ -135,10 +135,14 @@ package struct LessonUndo {
         let old = try await lab.machines()
         try await remove(old.map(\.name))
         try? FileManager.default.removeItem(at: lab.store.faultFile(lab.name))
-        do { _ = try await LabUp(Self.lab(lab, atAddressesOf: old)).run() } catch {
+        try lab.store.update(lab.name) { state in
+            state.stages = []
+            state.checkpoints.removeAll(where: \.isStage)
+        }
+        do { _ = try await LabStart(Self.lab(lab, atAddressesOf: old)).run() } catch {
             try Task.checkCancellation()
             // Another lab may have taken the subnet meanwhile.
-            _ = try await LabUp(lab).run()
+            _ = try await LabStart(lab).run()
         }
     }
 

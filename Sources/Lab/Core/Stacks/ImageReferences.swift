@@ -13,7 +13,7 @@ enum ImageReferences {
     /// The images of a lab, each once and in order.
     static func all(in topology: Topology) -> [String] {
         var texts: [String] = []
-        for step in topology.steps {
+        for step in topology.allSteps {
             switch step.action {
             case .run(let command, _): texts.append(command)
             case .type(let commands): texts += commands.map(\.text)

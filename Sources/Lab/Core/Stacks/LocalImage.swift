@@ -8,7 +8,15 @@ import Processes
 public enum LocalImage: Sendable {
     case archive(URL)
     /// An image of `docker` or `podman`.
-    case built(String, engine: String)
+    case built(String, engine: String, id: String)
+
+    /// A text that changes with the content.
+    var version: String {
+        switch self {
+        case .archive(let file): FileDigests.fingerprint(of: file.resolvingSymlinksInPath().path)
+        case .built(_, _, let id): id
+        }
+    }
 
     /// Returns nil if neither Docker nor Podman has an image of this name.
     init?(built name: String) async {
@@ -17,7 +25,7 @@ public enum LocalImage: Sendable {
                 engine, ["image", "inspect", "--format", "{{.Id}}", "--", LoadedImage.tagged(name)])
             command.timeout = .seconds(30)
             guard let result = try? await command.run(), result.succeeded else { continue }
-            self = .built(name, engine: engine)
+            self = .built(name, engine: engine, id: result.text.trimmed)
             return
         }
         return nil
@@ -70,7 +78,7 @@ public enum LocalImage: Sendable {
     func withArchive<Result>(_ events: LabEvents, _ body: (URL) async throws -> Result) async throws -> Result {
         switch self {
         case .archive(let file): return try await body(file)
-        case .built(let name, let engine):
+        case .built(let name, let engine, _):
             events(.note("Reading \(name) from \(engine)"))
             let archive = URL.largeTemporaryDirectory.appending(path: "lab-image-\(UUID().uuidString).tar")
             defer { try? FileManager.default.removeItem(at: archive) }

@@ -17,17 +17,18 @@ public struct NamedFiles: Sendable {
 
     /// The lab file, and everything that its machines, steps and texts need, apart from ``contexts``.
     public var all: [URL] {
-        let ofSteps = topology.steps.flatMap { ofStack(in: $0) + Self.ofBuilds(stackFiles(of: $0)) + ofCommands(in: $0) }
+        let ofSteps = topology.allSteps.flatMap { ofStack(in: $0) + Self.ofBuilds(stackFiles(of: $0)) + ofCommands(in: $0) }
         let ofWrites =
             topology.writes.map { $0.place == .host ? Self.inCommand("\($0.write) \($0.read)", folder: folder) : [] } ?? []
+        let ofSetup = topology.setup.flatMap { $0.sources ?? [] }.map(folder.resolving)
         let archives = topology.images.map(folder.resolving).filter(\.isFile)
         // A scenario of Katacoda is a folder with an index.
-        return [file.pathExtension == "json" ? folder : file] + ofMachines + ofSteps + ofWrites + archives
+        return [file.pathExtension == "json" ? folder : file] + ofMachines + ofSetup + ofSteps + ofWrites + archives
             + LessonFolder(file).pictureFiles(of: topology)
     }
 
     /// The folders from which the steps build images.
-    public var contexts: [BuildContext] { topology.steps.map(stackFiles).flatMap(Self.contexts) }
+    public var contexts: [BuildContext] { topology.allSteps.map(stackFiles).flatMap(Self.contexts) }
 
     /// The shared folders, provisioning, engines, systems and user data of the machines.
     var ofMachines: [URL] {

@@ -10,7 +10,7 @@ extension Workspace {
     func secrets(among values: [String: String] = [:]) -> Secrets {
         var secrets = Secrets.ofThisProcess
         secrets.add(among: topology.variables.merging(values) { $1 })
-        for case .deploy(let files, let name) in topology.steps.map(\.action) {
+        for case .deploy(let files, let name) in topology.allSteps.map(\.action) {
             if let stack = try? stack(files, name: name, environment: ProcessInfo.processInfo.environment) {
                 secrets.add(stack.secrets)
             }

@@ -70,5 +70,10 @@ public struct Checkpoint: Codable, Sendable, Equatable {
     /// The name under which the fleet stores memory and disks.
     var storedName: String { fleetName ?? name }
 
+    /// True for the checkpoint of a ``SetupStage``, which users do not see.
+    var isStage: Bool { name.wholeMatch(of: #/cache-[0-9a-f]{12}/#) != nil }
+
+    static func newStageName() -> String { "cache-" + UUID().uuidString.suffix(12).lowercased() }
+
     static func name(beforeStep number: Int) -> String { "step-\(number)" }
 }

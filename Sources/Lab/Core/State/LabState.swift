@@ -38,6 +38,10 @@ public struct LabState: Codable, Sendable, Equatable {
     var machineSettings: [String: [String: String]]?
     /// Nil until the machines can log in to each other.
     var logins: LoginKey?
+    /// The machines, and then each finished step of the set-up.
+    var stages: [SetupStage] = []
+    /// True while the machines move into the cache or out of it. After an interruption, they can only be removed.
+    var isInTransit = false
 
     public init(
         name: String, file: String, source: String, orchestrator: Orchestrator = .swarmd, isLight: Bool = false,
@@ -79,12 +83,17 @@ public struct LabState: Codable, Sendable, Equatable {
         suspension = try values.decodeIfPresent(Suspension.self, forKey: .suspension)
         machineSettings = try values.decodeIfPresent([String: [String: String]].self, forKey: .machineSettings)
         logins = try values.decodeIfPresent(LoginKey.self, forKey: .logins)
+        stages = try values.decodeIfPresent([SetupStage].self, forKey: .stages) ?? []
+        isInTransit = try values.decodeIfPresent(Bool.self, forKey: .isInTransit) ?? false
     }
 
     /// Returns true if the lab came up from this file, under any of its paths.
     func isFrom(_ other: URL) -> Bool {
         URL(filePath: file).resolvingSymlinksInPath().path == other.resolvingSymlinksInPath().path
     }
+
+    /// True if only the command that holds the lab's lock has a use for it.
+    public var isAbandonedIfUnlocked: Bool { isTemporary || isInTransit }
 
     /// True for the swarm that `lab try --keep` has left. Its ``file`` is a Compose file, and its ``source`` was generated.
     var isTrial: Bool { source.wholeMatch(of: #/name: "[^"]+"\nmanagers: \d+\nworkers: \d+\n/#) != nil }

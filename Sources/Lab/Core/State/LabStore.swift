@@ -52,6 +52,13 @@ public struct LabStore: Sendable {
         try reserve(state.name).write(encoder.encode(state), to: file(state.name))
     }
 
+    /// Changes the state of a lab that is up.
+    func update(_ name: String, _ change: (inout LabState) -> Void) throws {
+        var state = try loadUp(name)
+        change(&state)
+        try save(state)
+    }
+
     func reserve(_ name: String) -> SpaceReserve { SpaceReserve(file: folder.appending(path: ".\(name).reserve")) }
 
     /// - Throws: ``LabError`` if no lab with this name is up.
@@ -68,7 +75,7 @@ public struct LabStore: Sendable {
         reserve(name).release()
         try PrivateImages(store: machines, owner: name).remove()
         try machines.removeUnusedPolicy(of: name)
-        for file in [progressFile(name), pageFile(name), faultFile(name), file(name)]
+        for file in [progressFile(name), pageFile(name), faultFile(name), stageFolder(name), file(name)]
         where FileManager.default.fileExists(atPath: file.path) {
             try FileManager.default.removeItem(at: file)
         }
@@ -115,6 +122,9 @@ public struct LabStore: Sendable {
     public func pageFile(_ name: String) -> URL { folder.appending(path: "\(name).page.html") }
 
     func faultFile(_ name: String) -> URL { folder.appending(path: "\(name).faults") }
+
+    /// The files that go into the cache with the machines: the lab's images, in a folder for each checkpoint of a stage.
+    func stageFolder(_ name: String) -> URL { folder.appending(path: "\(name).stages") }
 
     func file(_ name: String) -> URL { folder.appending(path: "\(name).json") }
 

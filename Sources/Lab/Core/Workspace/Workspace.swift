@@ -21,6 +21,8 @@ public struct Workspace: Sendable {
     public var usesLogins = true
     /// The addresses that new machines get if the lab file names none.
     var formerAddresses: [String: String] = [:]
+    /// True if new machines may go into the cache.
+    var isCacheable = false
     public var workstation: (any Workstation)?
 
     public init(
@@ -93,10 +95,14 @@ public struct Workspace: Sendable {
     /// The name of the lab's network while that is closed.
     var closedNetwork: String? { store.machines.closedNetwork(of: name) }
 
-    /// The constants of the lab file, and the values captured until a position.
+    /// The last finished stage of the set-up.
+    var lastStage: SetupStage? { topology.setup.isEmpty ? nil : (try? store.load(name))?.stages.last }
+
+    /// The constants of the lab file, and the values captured by the set-up and until a position.
     func values(at position: Checkpoint.Progress?) -> [String: String] {
         let secrets = Secrets.ofThisProcess
-        return topology.variables.merging((position?.captured ?? [:]).mapValues { secrets.restoring($0) }) { $1 }
+        let captured = (lastStage?.captured ?? [:]).merging(position?.captured ?? [:]) { $1 }
+        return topology.variables.merging(captured.mapValues { secrets.restoring($0) }) { $1 }
     }
 
     /// The environment of commands and shells on the host. `lab` means this lab there, and `docker-machine` creates machines with its
@@ -117,8 +123,12 @@ public struct Workspace: Sendable {
         var request = topology.request(for: machine, in: file.deletingLastPathComponent())
         request.address = request.address ?? formerAddresses[machine.name]
         request.network = closedNetwork
+        request.isParkable = isCacheable
         return request
     }
+
+    /// The requests of the machines that `lab up` creates.
+    var requests: [CreateRequest] { topology.machines.filter { $0.creation == .up }.map(request) }
 
     /// The names of the machines that run a cloud image.
     var systemMachines: Set<String> { Set(topology.machines.filter { $0.request.system != nil }.map(\.name)) }

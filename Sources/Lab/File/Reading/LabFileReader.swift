@@ -33,6 +33,7 @@ struct LabFileReader {
         topology.imageOrder = lab.bool("standIns") == true ? .standInsFirst : .publicFirst
         topology.isFaithful = lab.bool("faithful") ?? true
         topology.isStrict = lab.bool("strict") ?? true
+        topology.setup = SetupReader(findings: findings).read(lab, of: topology)
         topology.writes = Writes(of: lab, StepReader(findings, topology, VariablesInScope(topology: topology)))
         topology.steps = readSteps(lab, of: topology)
         checkWrites(lab, of: topology)

@@ -2,7 +2,7 @@
 enum LabKeys {
     static let lab = [
         "name", "description", "orchestrator", "network", "defaults", "groups", "managers", "workers", "machines", "variables",
-        "allow", "fileServer", "images", "standIns", "strict", "faithful", "lesson", "writes", "steps",
+        "allow", "fileServer", "images", "standIns", "strict", "faithful", "lesson", "writes", "setup", "steps",
     ]
     static let settings = [
         "memory", "cpus", "disk", "driver", "engine", "labels", "availability", "role", "create", "disks", "folders", "networks",
@@ -21,6 +21,9 @@ enum LabKeys {
             "repeat",
             "capture", "onFailure", "timeout", "proof", "files", "text", "aliases",
         ] + exercise
+    static let setupStep = [
+        "name", "on", "run", "input", "deploy", "wait", "expect", "until", "repeat", "capture", "timeout", "files", "sources",
+    ]
     /// These need a text.
     static let exercise = [
         "hint", "check", "mistakes", "alternatives", "accepts", "answers", "afterwards", "break", "restartable", "afterRestart",
@@ -52,5 +55,6 @@ enum LabKeys {
         "capture": capture,
         "captureTable": captureTable, "deploy": deploy, "upgrade": upgrade, "provision": provision, "card": card,
         "lesson": lesson, "mistake": mistake, "alternative": alternative, "answer": answer, "writes": writes,
+        "setupStep": setupStep,
     ]
 }

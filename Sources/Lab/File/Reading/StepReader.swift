@@ -62,7 +62,7 @@ struct StepReader {
     }
 
     /// Reads `files`, and returns a step that writes each.
-    private func readFiles(_ reader: MappingReader, of step: Step) -> [(path: String, step: Step)] {
+    func readFiles(_ reader: MappingReader, of step: Step) -> [(path: String, step: Step)] {
         guard let node = reader["files"] else { return [] }
         guard case .machine(let machine) = step.place else {
             findings.error(reader.keyNode("files"), "\"files\" of \(reader.what) needs a \"run\" on a machine")

@@ -1,7 +1,13 @@
 /// The variables that a step may refer to: constants, built-in variables, and values captured by earlier steps.
 struct VariablesInScope {
     let topology: Topology
-    var captured: Set<String> = []
+    var captured: Set<String>
+
+    /// Begins with the values that the set-up captures.
+    init(topology: Topology) {
+        self.topology = topology
+        captured = Set(topology.setup.flatMap(\.step.captures).map(\.variable))
+    }
 
     /// Returns a message if the variable is unknown.
     func problem(with name: String) -> String? {

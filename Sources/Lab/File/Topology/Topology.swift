@@ -43,6 +43,7 @@ public struct Topology: Sendable {
     /// False if learners get neither hints nor solutions.
     public var allowsHelp = true
     public var writes: Writes?
+    public var setup: [SetupStep] = []
     public var steps: [Step]
 
     public init(
@@ -59,6 +60,9 @@ public struct Topology: Sendable {
     }
 
     public func machine(_ name: String) -> TopologyMachine? { machines.first { $0.name == name } }
+
+    /// The steps of the set-up, and then the others.
+    public var allSteps: [Step] { setup.flatMap(\.parts) + steps }
 
     /// The machines that `lab up` adds to the swarm.
     public var members: [TopologyMachine] { machines.filter { $0.role != .none } }
@@ -121,7 +125,7 @@ public struct Topology: Sendable {
 
     /// True if a step deploys Compose files, which may name the user's real servers.
     package var deploysStacks: Bool {
-        for case .deploy in steps.map(\.action) { return true }
+        for case .deploy in allSteps.map(\.action) { return true }
         return false
     }
 
@@ -177,8 +181,8 @@ public struct Topology: Sendable {
 
     /// Warnings about captured values that a command gets only if they have no special characters.
     public var lostValues: [Diagnostic] {
-        let captured = Set(steps.flatMap(\.captures).map(\.variable))
-        let all = steps.flatMap { [$0] + ($0.exercise.map { $0.checks.map(\.probe) + $0.afterRestart } ?? []) }
+        let captured = Set(allSteps.flatMap(\.captures).map(\.variable))
+        let all = allSteps.flatMap { [$0] + ($0.exercise.map { $0.checks.map(\.probe) + $0.afterRestart } ?? []) }
         return all.flatMap { step -> [Diagnostic] in
             guard case .run(let source, _) = step.action else { return [] }
             let text = VariableText(source)

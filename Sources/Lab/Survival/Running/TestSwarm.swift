@@ -50,14 +50,14 @@ actor TestSwarm: TrialSwarm {
     func create() async throws -> Stack {
         // Only the first time has news for the user.
         let lab = prepared == nil ? lab : lab.quiet
-        if let state = try lab.store.load(lab.name) {
-            for checkpoint in state.checkpoints where checkpoint.isComplete {
+        if try lab.store.load(lab.name) != nil {
+            for checkpoint in try LabCheckpoints(lab).all() {
                 try await LabCheckpoints(lab).remove(checkpoint.name)
             }
             try await removeMachines()
             try await FaultList(lab).heal()
         }
-        _ = try await LabUp(lab, options: options).run()
+        _ = try await LabStart(lab, options: options).run()
         let stack =
             if let prepared { prepared } else {
                 try await StackDeployment(lab, stack: stack, timeout: timeout).prepare(on: layout.leader)

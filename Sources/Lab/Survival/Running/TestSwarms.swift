@@ -29,10 +29,9 @@ actor TestSwarms {
     /// Adds a swarm whose machines appear with its first deployment. Only the first one reports its progress.
     func add() async throws -> TestSwarm {
         var labs = labs
-        labs.instance = "\((labs.instance ?? "try").prefix(40))-\(getpid())-\(members.count + 1)"
         if !members.isEmpty { labs.events = { _ in } }
         let machines = layout.nodes.map { TopologyMachine(name: $0.name, role: $0.isManager ? .manager : .worker) }
-        let opened = try await labs.open(SwarmOutline(name: stack.name, machines: machines), for: file)
+        let opened = try await labs.open(SwarmOutline(name: stack.name, machines: machines), for: file, isApart: true)
         let swarm = TestSwarm(
             opened.lab, stack: stack, former: former, storage: options.storage, layout: layout, options: labs.up,
             timeout: options.timeout)
@@ -73,8 +72,9 @@ actor TestSwarms {
         let members = members
         self.members = []
         // Each lab would remove its machines, too, and reports those that remain. This does it for several labs at once.
+        let light = members.map(\.swarm).filter(\.lab.topology.isLight)
         _ = try? await uninterrupted {
-            try await forEachConcurrently(members.map(\.swarm), limit: 4) { try await $0.removeMachines() }
+            try await forEachConcurrently(light, limit: 4) { try await $0.removeMachines() }
         }
         var failure: (any Error)?
         for member in members {

@@ -1,4 +1,5 @@
 import LabCore
+import LabFile
 
 /// The observations of one trial.
 struct TrialResult: Sendable {

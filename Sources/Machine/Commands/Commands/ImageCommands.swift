@@ -29,9 +29,11 @@ enum ImageCommands {
                 argumentsUsage: "[digest]", run: unpack
             ).hidden,
             Verb(
-                "ls", usage: "List built images and templates", argumentsUsage: "",
+                "ls", usage: "List built images, templates and cached labs", argumentsUsage: "",
                 flags: [.bool("quiet, q", usage: "Print digests only")], run: ls),
-            Verb("rm", usage: "Remove unused images and templates", argumentsUsage: "digest...", run: rm),
+            Verb(
+                "rm", usage: "Remove unused images, templates and cached labs",
+                description: "Arguments are digests; labs stands for all cached labs.", argumentsUsage: "digest...", run: rm),
             Verb(
                 "save", usage: "Write images to an archive, for offline hosts",
                 description: "Arguments are digests of images; default is the current ones.", argumentsUsage: "[digest...]",
@@ -118,9 +120,12 @@ enum ImageCommands {
                 output: session.invocation.help, message: "Error: Expected to get one or more image digests as arguments")
         }
         let inventory = try await ImageInventory(session)
-        let rows = try session.names.map(inventory.find)
+        let rows = try session.names.flatMap { $0 == "labs" ? inventory.rows.filter(\.isLab) : [try inventory.find($0)] }
         let cache = ImageCache(store: session.machines.store)
-        // Templates depend on layers, and both on their image.
+        // Cached labs depend on templates, templates on layers, and both on their image.
+        try await session.machines.evict { entry in
+            rows.contains { row in row.digest == entry.id || entry.machines.map(\.driver).contains(where: row.mayUnderlie) }
+        }
         for row in rows.filter(\.isTemplate) + rows.filter(\.isLayer) + rows.filter({ !$0.isTemplate && !$0.isLayer }) {
             if row.isTemplate {
                 try await session.machines.removeTemplate(row.digest, log: Terminal.out)
@@ -130,7 +135,7 @@ enum ImageCommands {
                 try await session.machines.removeSystemImage(row.digest)
             } else if row.isSwarmd {
                 try await session.machines.removeOrchestratorDisk(row.digest)
-            } else {
+            } else if !row.isLab {
                 try await cache.remove(cache.find("\(row.kind)-\(row.digest)"), libvirtURI: session.machines.libvirtURI)
             }
             Terminal.out("Successfully removed \(row.digest)")

@@ -2,7 +2,8 @@ import MachineCore
 import MachineHost
 import MachineModel
 
-/// The rows of `image ls`: images, newest first, each followed by its templates, then the custom layers and the swarmd disks.
+/// The rows of `image ls`: images, newest first, each followed by its templates, then the custom layers, the swarmd disks
+/// and the labs in the cache.
 struct ImageInventory: Sendable {
     var rows: [ImageListing]
     /// The reason why templates are missing, in one line; nil if all are listed.
@@ -28,6 +29,11 @@ struct ImageInventory: Sendable {
                 users: machines.filter { $0.configuration.driver.image == image.digest }.map(\.name), created: image.created,
                 path: image.disk.path, image: String(image.source.prefix { $0 != "#" }).printableLine)
         }
+        let labs = session.machines.parked.map { entry in
+            ImageListing(
+                kind: ImageListing.labKind, digest: entry.id, size: Int64(clamping: entry.note.size), created: entry.note.built,
+                path: entry.folder.path, image: entry.note.owner + (entry.store.instanceName.map { "@\($0)" } ?? ""))
+        }
         do {
             let templates = try await session.machines.templates().map { template in
                 ImageListing(
@@ -46,9 +52,9 @@ struct ImageInventory: Sendable {
                     kind: ImageListing.layerKind, digest: layer.digest, size: Int64(clamping: layer.size), users: layer.users,
                     created: layer.created, image: layer.image)
             }
-            self.init(rows: Self.ordered(images, templates) + layers + disks)
+            self.init(rows: Self.ordered(images, templates) + layers + disks + labs)
         } catch let error as CancellationError { throw error } catch {
-            self.init(rows: images, templateProblem: "Cannot list templates: \(error)")
+            self.init(rows: images + labs, templateProblem: "Cannot list templates: \(error)")
         }
     }
 

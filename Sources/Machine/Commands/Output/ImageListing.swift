@@ -3,9 +3,9 @@ import GoFlags
 import GoTemplate
 import MachineModel
 
-/// A row of `image ls`: an image, a template, a custom layer or a swarmd disk.
+/// A row of `image ls`: an image, a template, a custom layer, a swarmd disk or a lab in the cache.
 struct ImageListing: Sendable, Equatable {
-    /// `node`, `containers`, `system`, `template`, `layer` or `swarmd`.
+    /// `node`, `containers`, `system`, `template`, `layer`, `swarmd` or `lab`.
     var kind: String
     var digest: String
     /// Bytes on disk.
@@ -33,17 +33,26 @@ struct ImageListing: Sendable, Equatable {
     static let systemKind = "system"
     static let templateKind = "template"
     static let layerKind = "layer"
+    /// The parked machines of a lab. The name of the lab takes the place of their ``image``.
+    static let labKind = "lab"
     /// A disk that installs swarmd in machines.
     static let swarmdKind = Orchestrator.swarmd.rawValue
 
     var isTemplate: Bool { kind == Self.templateKind }
     var isLayer: Bool { kind == Self.layerKind }
+    var isLab: Bool { kind == Self.labKind }
     var isSwarmd: Bool { kind == Self.swarmdKind }
 
     /// Returns true if the word is a prefix of the digest. The kind may precede it: `node-aa11`.
     func matches(_ word: String) -> Bool {
         let digest = word.hasPrefix("\(kind)-") ? String(word.dropFirst(kind.count + 1)) : word
         return !digest.isEmpty && self.digest.hasPrefix(digest)
+    }
+
+    /// Returns true if a parked machine may be based on this image, template, layer or swarmd.
+    func mayUnderlie(_ machine: DriverConfiguration) -> Bool {
+        // A machine does not record its layer.
+        isLayer ? machine.image == image : [machine.image, machine.template, machine.swarmdDigest].contains(digest)
     }
 
     /// Formats the output of `image ls`.
@@ -77,7 +86,7 @@ struct ImageListing: Sendable, Equatable {
         if let cpus { members["CPUs"] = .int(cpus) }
         if let sharesMemory { members["SharesMemory"] = .bool(sharesMemory) }
         if let swarmd { members["Swarmd"] = .string(swarmd) }
-        if !isTemplate, !isLayer, !isSwarmd { members["Contents"] = .strings(contents) }
+        if !isTemplate, !isLayer, !isSwarmd, !isLab { members["Contents"] = .strings(contents) }
         return .object(members)
     }
 }

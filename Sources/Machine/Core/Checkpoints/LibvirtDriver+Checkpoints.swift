@@ -16,7 +16,7 @@ extension LibvirtDriver {
     }
 
     /// The path of the layer that belongs to a checkpoint.
-    private func frozenLayer(
+    func frozenLayer(
         of disk: MachineDisk, in checkpoint: DiskPool.Checkpoint, _ connection: Connection, _ pool: DiskPool
     ) throws -> String? {
         if checkpoint.kind == .off { return try pool.checkpoint(checkpoint.name, of: disk.name)?.volume.backingPath }
@@ -29,7 +29,7 @@ extension LibvirtDriver {
     /// - Throws: `MachineError.failed` if the disk cannot take the layer of another checkpoint.
     func checkDepth(_ connection: Connection) throws {
         let pool = try DiskPool.ensure(connection)
-        let layers = try pool.layers(of: domainName)
+        let layers = try pool.layers(of: diskName)
         guard layers.count >= Self.maxLayers else { return }
         let below = Dictionary(try layers.map { (try $0.path, try $0.backingPath) }) { first, _ in first }
         let chain = sequence(first: try currentLayer(of: disks[0], connection, pool) ?? "") { below[$0] ?? nil }
@@ -83,6 +83,11 @@ extension LibvirtDriver {
         store.folder(of: name).appending(path: "checkpoints/\(checkpoint).memory")
     }
 
+    /// The folder with the copies that ``saveFiles(at:)`` makes.
+    static func savedFiles(of checkpoint: String, in folder: URL) -> URL {
+        folder.appending(path: "checkpoints/\(checkpoint).files")
+    }
+
     func beginCopy(for checkpoint: String, _ connection: Connection) throws -> MemoryCopy {
         let domain = try requireDomain(connection)
         let (xml, pool) = (try domain.xml(), try DiskPool.ensure(connection))
@@ -103,7 +108,7 @@ extension LibvirtDriver {
         defer { try? FileManager.default.removeItem(at: file) }
         try Data(DomainXML.waitingForState(xml).utf8).writePrivately(to: file)
         try DiskPool.ensure(connection).pool.upload(
-            file, as: DiskPool.checkpointName(checkpoint, .changes, of: domainName), mode: "0600")
+            file, as: DiskPool.checkpointName(checkpoint, .changes, of: diskName), mode: "0600")
     }
 
     /// Adds a new layer to each disk of a paused machine.
@@ -115,7 +120,7 @@ extension LibvirtDriver {
         guard let folder = try pool.pool.targetPath else {
             throw MachineError.failed("the storage pool \"\(DiskPool.name)\" is not a folder, which checkpoints require")
         }
-        let memory = checkpoint.map { XMLText.escape("\(folder)/\(DiskPool.checkpointName($0, .whole, of: domainName))") }
+        let memory = checkpoint.map { XMLText.escape("\(folder)/\(DiskPool.checkpointName($0, .whole, of: diskName))") }
         let layers = try disks.map { disk in
             let layer = XMLText.escape("\(folder)/\(try pool.nextLayerName(of: disk.name))")
             return
@@ -188,6 +193,7 @@ extension LibvirtDriver {
         guard let pool = try DiskPool.find(connection) else { return }
         for disk in disks { try pool.checkpoint(checkpoint, of: disk.name)?.volume.delete() }
         try? FileManager.default.removeItem(at: memoryFile(of: checkpoint))
+        try? FileManager.default.removeItem(at: Self.savedFiles(of: checkpoint, in: store.folder(of: name)))
         // The process that created the checkpoint may have been killed.
         if let domain = try domain(connection), try domain.isActive { try MemoryCopy.end(in: domain) }
         try removeUnusedLayers(connection)
@@ -195,7 +201,7 @@ extension LibvirtDriver {
 
     @discardableResult
     func requireCheckpoint(_ checkpoint: String, _ pool: DiskPool) throws -> DiskPool.Checkpoint {
-        guard let saved = try pool.checkpoint(checkpoint, of: domainName) else {
+        guard let saved = try pool.checkpoint(checkpoint, of: diskName) else {
             throw MachineError.failed("\"\(name)\" has no checkpoint \"\(checkpoint)\"")
         }
         guard saved.kind == .changes else { return saved }
@@ -227,7 +233,7 @@ extension LibvirtDriver {
             if let domain = try domain(connection) {
                 needed.append(DomainXML.diskPath(in: try domain.xml(inactive: true), target: disk.target))
             }
-            needed += try pool.checkpoints(of: domainName).map { try frozenLayer(of: disk, in: $0, connection, pool) }
+            needed += try pool.checkpoints(of: diskName).map { try frozenLayer(of: disk, in: $0, connection, pool) }
             if !needed.contains(nil) { try pool.removeLayers(of: disk.name, except: Set(needed.compactMap(\.self))) }
         }
     }

@@ -57,7 +57,7 @@ extension Machines {
         await disconnect(names)
         let drivers = try drivers(names)
         try await each(drivers) { driver, connection in
-            if try DiskPool.ensure(connection, refreshed: true).checkpoint(checkpoint, of: driver.domainName) != nil {
+            if try DiskPool.ensure(connection, refreshed: true).checkpoint(checkpoint, of: driver.diskName) != nil {
                 throw MachineError.failed("\"\(driver.name)\" already has a checkpoint \"\(checkpoint)\"")
             }
             try driver.checkDepth(connection)
@@ -133,7 +133,7 @@ extension Machines {
     }
 
     /// - Throws: `MachineError.failed` if a machine is not on libvirt. Other drivers do not support these operations.
-    private func drivers(_ names: [String]) throws -> [LibvirtDriver] {
+    func drivers(_ names: [String]) throws -> [LibvirtDriver] {
         try names.map { name in
             let configuration = try store.load(name)
             guard !configuration.isForeign, try DriverKind(name: configuration.driverName) == .libvirt else {

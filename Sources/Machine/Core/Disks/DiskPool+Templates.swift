@@ -145,7 +145,7 @@ extension DiskPool {
         guard let path = try pool.volume(named: name)?.path else { return [] }
         return try pool.volumes().filter { $0.name.hasSuffix(".qcow2") && $0.name != name }
             .filter { try $0.backingPath == path }
-            .map { String($0.name.dropLast(".qcow2".count)) }.sorted()
+            .map { Self.shownName(String($0.name.dropLast(".qcow2".count))) }.sorted()
     }
 }
 

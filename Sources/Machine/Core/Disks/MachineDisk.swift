@@ -1,6 +1,6 @@
 /// A disk that a virtual machine writes to.
 struct MachineDisk: Sendable, Equatable {
-    /// The machine's name in libvirt.
+    /// The machine's ``LibvirtDriver/diskName``.
     let domain: String
     /// 0 for the disk with the system.
     let number: Int

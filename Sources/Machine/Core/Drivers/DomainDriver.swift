@@ -31,7 +31,7 @@ protocol DomainDriver: Driver {
 
 extension DomainDriver {
     var name: String { configuration.machineName }
-    /// The machine's name in libvirt, also of its disk.
+    /// The machine's name in libvirt.
     var domainName: String { configuration.domainName ?? name }
     var networkName: String { configuration.network ?? LibvirtNames.baseNetwork }
     var privateNetworks: [PrivateNetwork] { (configuration.cards ?? []).map { PrivateNetwork(card: $0, store: store) } }
@@ -63,6 +63,11 @@ extension DomainDriver {
     func remove(log: @escaping Log) async throws {
         try await host.perform { [self] in try removeDomain($0) }
         try await removeFiles()
+        try await releaseAddresses()
+    }
+
+    /// Frees the machine's addresses, and removes each network that no other machine uses.
+    func releaseAddresses() async throws {
         let lock = try await FileLock.acquire(store.networkLock)
         defer { withExtendedLifetime(lock) {} }
         let freed: String? = try await host.perform { [self] connection in
@@ -90,7 +95,7 @@ extension DomainDriver {
     /// Stops and undefines the domain. Blocks.
     ///
     /// Retries, because libvirtd may still be starting the domain for a process that was killed.
-    private func removeDomain(_ connection: Connection) throws {
+    func removeDomain(_ connection: Connection) throws {
         for attempt in 1...25 {
             guard let domain = try domain(connection) else { return }
             do {

@@ -16,10 +16,10 @@ extension LibvirtDriver {
         try await host.perform { [self] connection in
             let pool = try DiskPool.ensure(connection)
             // cloud-init grows the file system, so the disk has its size before the boot.
-            let disk = try pool.createDisk(machine: domainName, upon: below, minimumBytes: diskBytes)
+            let disk = try pool.createDisk(machine: diskName, upon: below, minimumBytes: diskBytes)
             if let notice = Self.notice(capacity: try pool.capacity(of: disk), wanted: diskBytes) { log(notice) }
-            _ = try pool.createEmptyDisks(of: domainName, sizesMB: configuration.disks ?? [])
-            try pool.addSeed(seed, of: domainName)
+            _ = try pool.createEmptyDisks(of: diskName, sizesMB: configuration.disks ?? [])
+            try pool.addSeed(seed, of: diskName)
             let xml = try domainXML(connection, base: nil, hardwareAcceleration: hardwareAcceleration)
             log("Starting the VM...")
             try connection.defineDomain(xml: xml.text).start()

@@ -45,14 +45,20 @@ struct LibvirtDriver: DomainDriver {
     }
 
     func hasFiles() async throws -> Bool {
-        try await host.perform { [self] in try !DiskPool.ensure($0, refreshed: true).layers(of: domainName).isEmpty }
+        try await host.perform { [self] in try !DiskPool.ensure($0, refreshed: true).layers(of: diskName).isEmpty }
     }
 
-    func removeFiles() async throws { try await host.perform { [self] in try DiskPool.find($0)?.removeDisk(of: domainName) } }
+    func removeFiles() async throws {
+        try await host.perform { [self] connection in
+            let pool = try DiskPool.find(connection)
+            try pool?.removeDisk(of: diskName)
+            if diskName != domainName { try pool?.removeConsole(of: domainName) }
+        }
+    }
 
     func saveChanges(as layer: CustomLayer, work: URL) async throws -> UInt64 {
         try await host.perform { [self] in
-            try DiskPool.ensure($0, refreshed: true).createLayerDisk(layer.digest, from: domainName, work: work)
+            try DiskPool.ensure($0, refreshed: true).createLayerDisk(layer.digest, from: diskName, work: work)
         }
     }
 
@@ -71,7 +77,10 @@ struct LibvirtDriver: DomainDriver {
 
     // MARK: - Parts
 
-    var disks: [MachineDisk] { MachineDisk.all(of: domainName, further: configuration.disks?.count ?? 0) }
+    /// The owner of the machine's volumes in ``DiskPool``, apart from its console log.
+    var diskName: String { configuration.diskName ?? domainName }
+
+    var disks: [MachineDisk] { MachineDisk.all(of: diskName, further: configuration.disks?.count ?? 0) }
 
     /// The domain XML that the machine's configuration describes. Blocks.
     ///
@@ -89,7 +98,7 @@ struct LibvirtDriver: DomainDriver {
             network: networkName, mac: try requireMAC(), store: store.root.path, consoleLog: try pool.consoleLog(of: domainName),
             disks: Array(paths.dropFirst()),
             cards: privateNetworks.map { .init(network: $0.name, mac: $0.card.mac, mtu: $0.card.mtu) },
-            seed: base == nil ? try pool.seed(of: domainName) : nil,
+            seed: base == nil ? try pool.seed(of: diskName) : nil,
             hasCorrectSwap: try base == nil && connection.emulatesSwapCorrectly)
     }
 
@@ -130,8 +139,8 @@ extension LibvirtDriver {
         return try await host.perform { [self] connection in
             let pool = try DiskPool.ensure(connection)
             let below = try template.map { try pool.templatePath($0) } ?? recipe.base.disk
-            _ = try pool.createDisk(machine: domainName, upon: below)
-            _ = try pool.createEmptyDisks(of: domainName, sizesMB: recipe.disksMB)
+            _ = try pool.createDisk(machine: diskName, upon: below)
+            _ = try pool.createEmptyDisks(of: diskName, sizesMB: recipe.disksMB)
             let xml = try domainXML(connection, base: recipe.base, hardwareAcceleration: recipe.hardwareAcceleration)
             let domain = try connection.defineDomain(xml: xml.text)
             var isFork = false
@@ -143,7 +152,7 @@ extension LibvirtDriver {
                 } catch {
                     log("This host cannot fork the template, so the machine boots, which takes longer: \(error)")
                     if try domain.isActive { try domain.destroy() }
-                    _ = try pool.createDisk(machine: domainName, upon: recipe.base.disk)
+                    _ = try pool.createDisk(machine: diskName, upon: recipe.base.disk)
                 }
             }
             if !isFork {

@@ -109,6 +109,7 @@ extension Machines {
             driver.network = request.network ?? store.network
             driver.domainUUID = UUID().uuidString.lowercased()
             driver.domainName = store.libvirtNames.domain(request.name)
+            if request.isParkable { driver.diskName = DiskPool.uniqueName(for: store.libvirtNames.domain(request.name)) }
             driver.system = request.system.map { SystemConfiguration(source: $0.argument, hasEngine: request.hasEngine) }
             driver.orchestrator = request.orchestrator
             driver.imageOrder = request.imageOrder
@@ -434,7 +435,7 @@ extension Machines {
         }
     }
 
-    private func removeStaged(_ name: String) async throws {
+    func removeStaged(_ name: String) async throws {
         let staging = store.stagingFolder(of: name)
         let file = staging.appending(path: "config.json")
         if FileManager.default.fileExists(atPath: file.path) {

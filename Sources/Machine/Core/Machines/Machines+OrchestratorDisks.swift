@@ -68,7 +68,8 @@ extension Machines {
         }
         for checkpoint in try pool.runningCheckpoints() {
             let xml = try checkpoint.xml(connection)
-            documents.append((String(checkpoint.volume.name.dropLast(checkpoint.kind.rawValue.count)), xml))
+            let name = String(checkpoint.volume.name.dropLast(checkpoint.kind.rawValue.count))
+            documents.append((DiskPool.shownName(name), xml))
         }
         return try digests.map { digest in
             let serial = SwarmdDisk.serial(digest)

@@ -42,7 +42,7 @@ struct TemplateRecipe: Sendable {
     }
 
     /// Identifies QEMU on the connection's host. Blocks.
-    fileprivate static func hypervisor(_ connection: Connection) throws -> String {
+    static func hypervisor(_ connection: Connection) throws -> String {
         let path = XMLReader(try connection.domainCapabilities())?.text(at: "/domainCapabilities/path") ?? "-"
         let target = URL(fileURLWithPath: path).resolvingSymlinksInPath().path
         let file = try? FileManager.default.attributesOfItem(atPath: target)

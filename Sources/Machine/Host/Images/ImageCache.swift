@@ -137,7 +137,7 @@ public struct ImageCache: Sendable {
     /// The disk usage of a folder, as du(1) counts it.
     ///
     /// Foundation's own figure is wrong: it multiplies the number of 512-byte blocks (stat(2)) by the file system's block size.
-    private static func bytesOnDisk(_ url: URL) -> Int64 {
+    package static func bytesOnDisk(_ url: URL) -> Int64 {
         let inside = FileManager.default.enumerator(atPath: url.path)?.compactMap { $0 as? String } ?? []
         return ([url] + inside.map { url.appending(path: $0) }).reduce(0) { sum, file in
             var status = stat()

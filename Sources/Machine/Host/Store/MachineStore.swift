@@ -6,6 +6,7 @@ import MachineModel
 ///     certs/            the CA and the client's certificate
 ///     cache/            images
 ///     closed/NETWORK/   the policy of a closed network
+///     parked/ID/        machines that wait for the next start of their lab
 ///     machines/NAME/    config.json, client and server certificates, SSH key
 ///
 /// A machine exists if its folder does. Folders whose name begins with a dot are not machines.
@@ -71,11 +72,11 @@ public struct MachineStore: Sendable {
         return names.filter(MachineName.isValid).sorted()
     }
 
-    /// Removes an instance that has no machines. Does nothing for other stores.
+    /// Removes an instance that has no machines, not even parked ones. Does nothing for other stores.
     public func removeIfUnused() {
         guard instanceName != nil, names().isEmpty else { return }
         // Fails if another process is creating a machine or a lab.
-        for folder in [machines, root.appending(path: "labs")] {
+        for folder in [parked, machines, root.appending(path: "labs")] {
             guard rmdir(folder.path) == 0 || errno == ENOENT else { return }
         }
         try? FileManager.default.removeItem(at: root)
@@ -95,6 +96,7 @@ public struct MachineStore: Sendable {
 
     public var certificates: URL { root.appending(path: "certs") }
     public var machines: URL { root.appending(path: "machines") }
+    var parked: URL { root.appending(path: "parked") }
 
     public func folder(of name: String) -> URL { machines.appending(path: name) }
 

@@ -114,7 +114,6 @@ def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
         run("lab", "validate", "--file-only", str(path))
     except CommandFailed as error:
         raise pytest.fail.Exception(str(error), pytrace=False) from None
-    worker = getattr(request.config, "workerinput", {}).get("workerid", "main")
     # A spare only pays if every test gets a fresh swarm.
     resets = request.config.getoption("--swarmlab-fresh") == "test"
     spares = max(0, request.config.getoption("--swarmlab-spares")) if resets else 0
@@ -127,7 +126,7 @@ def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     start += [f"--allow={target}" for target in request.config.getoption("--swarmlab-allow") or ["none"]]
     if request.config.getoption("--swarmlab-faithful"):
         start.append("--faithful")
-    pool = Pool(path, worker, spares, resets, start=start + ([f"--orchestrator={orchestrator}"] if orchestrator else []))
+    pool = Pool(path, spares, resets, start=start + ([f"--orchestrator={orchestrator}"] if orchestrator else []))
     yield pool
     pool.close()
     if catches:

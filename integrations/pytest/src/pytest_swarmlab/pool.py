@@ -1,29 +1,25 @@
 """Swarms that are prepared while others are tested."""
 
-import os
-import re
 import threading
 from collections.abc import Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
-from .commands import CommandFailed, run
+from .commands import CommandFailed
 from .folders import remove_abandoned_folders
-from .runs import announce, has_ended
+from .slots import Slot, remove_abandoned_labs
 from .swarm import Swarm
 
 
 class Pool:
     """Keeps fresh swarms ready, and makes used ones fresh again in the background."""
 
-    def __init__(self, file: Path, worker: str, spares: int, resets: bool, *, start: Sequence[str] = ("up",)) -> None:
+    def __init__(self, file: Path, spares: int, resets: bool, *, start: Sequence[str] = ("up",)) -> None:
         #: False until a swarm has come up.
         self.works = False
         self._file = file
         self._start = start
-        self._prefix = f"pytest-{os.getpid()}-{worker}"
-        self._count = 0
         self._spares = spares
         self._resets = resets
         # One more than spares, because used swarms are removed meanwhile.
@@ -31,16 +27,16 @@ class Pool:
         self._ready: list[Future[Swarm]] = []
         self._used: list[Swarm] = []
         self._swarms: set[Swarm] = set()
+        self._slots: dict[Swarm, Slot] = {}
         self._lock = threading.Lock()
-        announce()
-        self._abandoned = abandoned_labs()
-        remove(self._abandoned)
+        remove_abandoned_labs()
         remove_abandoned_folders()
 
     def _create(self) -> Swarm:
         with self._lock:
-            self._count += 1
-            swarm = Swarm(self._file, f"{self._prefix}-{self._count}")
+            slot = Slot.take()
+            swarm = Swarm(self._file, slot.instance)
+            self._slots[swarm] = slot
             self._swarms.add(swarm)
         try:
             swarm.create(with_checkpoint=self._resets, start=self._start)
@@ -65,6 +61,7 @@ class Pool:
         with suppress(CommandFailed):
             swarm.remove()
             self.leave(swarm)
+            self._slots.pop(swarm).release()
 
     def take(self) -> Swarm:
         """Returns a fresh swarm, and begins to prepare the next ones."""
@@ -94,17 +91,6 @@ class Pool:
         with ThreadPoolExecutor() as threads:
             list(threads.map(Swarm.remove, self._swarms))
         # At the start, commands of a killed run may still have used its swarms.
-        remove(self._abandoned)
-
-
-def abandoned_labs() -> list[tuple[str, str]]:
-    """Name and instance of the labs of test runs that were killed, or have kept them."""
-    labs = re.findall(r"^(\S+) .* (pytest-(\d+)-\S+) *$", run("lab", "ls"), re.MULTILINE)
-    return [(name, instance) for name, instance, process in labs if has_ended(int(process))]
-
-
-def remove(labs: list[tuple[str, str]]) -> None:
-    for name, instance in labs:
-        # Other workers and test runs do the same.
-        with suppress(CommandFailed):
-            run("lab", "down", "--instance", instance, name)
+        remove_abandoned_labs()
+        for slot in self._slots.values():
+            slot.release()

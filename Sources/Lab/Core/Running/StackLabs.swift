@@ -1,3 +1,5 @@
+import Crypto
+import DockerAPI
 import Foundation
 import LabCompose
 import LabFile
@@ -49,7 +51,7 @@ package struct StackLabs: Sendable {
                 .note(lab.topology.orchestrator.timingNote(isFaithful: lab.topology.isFaithful, isLight: lab.topology.isLight)))
             try await lab.checkFileServers(of: stack)
             let built = try await ImageBuild(events: events).run(stack)
-            _ = try await LabUp(lab, options: up).run()
+            _ = try await LabStart(lab, options: up).run()
             status = try await StackDeployment(lab, stack: built, timeout: timeout).run(anew: opened.wasUp)
             try await report(status, lab)
         } catch {
@@ -62,19 +64,23 @@ package struct StackLabs: Sendable {
 
     /// Locks a lab, and creates no machine yet. The caller has to close it.
     ///
-    /// - Parameter file: the Compose file.
-    package func open(_ outline: SwarmOutline, for file: URL) async throws -> StackLab {
+    /// - Parameters:
+    ///   - file: the Compose file.
+    ///   - isApart: takes a numbered instance, and never one in which the user may have kept a swarm.
+    package func open(_ outline: SwarmOutline, for file: URL, isApart: Bool = false) async throws -> StackLab {
         guard Names.isLab(outline.name) else {
             throw LabError(
                 "cannot create a swarm for \(outline.name.quoted()): choose another name for the project: \(Names.labRule)")
         }
-        let (machines, lock) = try lockInstance(for: outline.name)
+        let (machines, lock) = try lockInstance(for: outline.name, isApart: isApart)
         do {
             let store = LabStore(root: machines.root)
+            let fleet = try await fleet(machines)
+            try await LabDown(outline.name, fleet: fleet, store: store, events: events).runIfAbandoned()
             let kept = try store.load(outline.name)
             var lab = try Workspace(
                 .init(topology: outline.topology, file: file.absoluteURL, source: outline.source(), warnings: []),
-                fleet: await fleet(machines), store: store,
+                fleet: fleet, store: store,
                 orchestrator: orchestrator ?? kept?.orchestrator ?? .forTests(onLightMachines: isLight), isLight: isLight,
                 isFaithful: isFaithful ?? (kept?.hasShortTimers != true), engine: engine, events: events)
             lab.allowedByOption = allowed
@@ -87,19 +93,32 @@ package struct StackLabs: Sendable {
         }
     }
 
-    /// Takes another instance while the usual one is in use for the same stack.
-    private func lockInstance(for stack: String) throws -> (MachineStore, LabLock) {
+    /// Takes the first instance that is not in use. The names repeat from one command to the next, so that the cache has their swarms.
+    private func lockInstance(for stack: String, isApart: Bool) throws -> (MachineStore, LabLock) {
         func lock(_ name: String) throws -> (MachineStore, LabLock) {
             (root.instance(name), try LabStore(root: root.instance(name).root).lock(stack))
         }
-        return try instance.map(lock) ?? (try? lock(Self.instance(for: stack))) ?? lock("try-\(getpid())")
+        if !isApart {
+            if let instance { return try lock(instance) }
+            if let usual = try? lock(Self.instance(for: stack)) { return usual }
+        }
+        let digest = SHA256.hash(data: Data(stack.utf8)).prefix(3).hexadecimal
+        let names = (1...99).map { "\((instance ?? "try").prefix(40))-\(digest)-\($0)" }
+        for name in names.dropLast() where !isKept(stack, in: name) {
+            if let free = try? lock(name) { return free }
+        }
+        return try lock(names[names.count - 1])
+    }
+
+    private func isKept(_ stack: String, in instance: String) -> Bool {
+        (try? LabStore(root: root.instance(instance).root).load(stack))?.isAbandonedIfUnlocked == false
     }
 
     /// Removes the swarms that killed commands have left for this stack.
     package func removeAbandoned(_ stack: String) async throws {
         for machines in (instance.map { [$0] } ?? root.instanceNames()).map(root.instance) {
             let store = LabStore(root: machines.root)
-            guard (try? store.load(stack))?.isTemporary == true, let lock = try? store.lock(stack) else { continue }
+            guard (try? store.load(stack))?.isAbandonedIfUnlocked == true, let lock = try? store.lock(stack) else { continue }
             defer {
                 lock.release()
                 machines.removeIfUnused()

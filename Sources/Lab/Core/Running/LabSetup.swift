@@ -1,0 +1,129 @@
+import Foundation
+import LabFile
+import MachineHost
+import MachineModel
+
+/// Runs the steps of a lab's set-up that have not run yet, and records a stage after each.
+struct LabSetup: Sendable {
+    let lab: Workspace
+    /// Nil if the stages are not cached.
+    let checkpoints: StageCheckpoints?
+
+    /// Records the stage of the machines, unless the lab has it.
+    func begin(with key: StageKey) async throws {
+        guard try lab.store.loadUp(lab.name).stages.isEmpty else { return }
+        try await record(SetupStage(key: key), as: "the lab")
+    }
+
+    /// - Returns: the number of steps that have run.
+    /// - Throws: ``LabError`` if a step fails.
+    func run() async throws -> Int {
+        let finished = try lab.store.loadUp(lab.name).stages.count - 1
+        let open = lab.topology.setup.enumerated().dropFirst(finished)
+        for (index, setup) in open { try await run(setup, number: index + 1) }
+        return open.count
+    }
+
+    /// Returns the present inputs of the step that follows a stage.
+    func inputs(of setup: SetupStep, after stage: SetupStage) async throws -> StepInputs {
+        let environment = try await HostSession(of: lab, content: stage.session).variables(with: lab.fleet)
+        return StepInputs(lab: lab, setup: setup, before: stage, environment: environment)
+    }
+
+    /// Compares recorded stages with the steps that the lab file has now.
+    ///
+    /// - Returns: the number of stages that still hold, and what has changed in the next one; nil if all hold.
+    func firstChange(in stages: [SetupStage]) async throws -> (count: Int, description: String)? {
+        for (count, stage) in stages.enumerated().dropFirst() {
+            guard count <= lab.topology.setup.count else { return (count, "step \(count) of the set-up was removed") }
+            let inputs = try await inputs(of: lab.topology.setup[count - 1], after: stages[count - 1])
+            let key = inputs.addingNamedFiles(to: try await inputs.key(builds: true))
+            let changes = key.changes(since: stage.key)
+            // A step that was cached has become unknown.
+            let obstacle = stage.key.obstacle == nil ? key.obstacle : nil
+            guard obstacle != nil || !changes.isEmpty else { continue }
+            let cause = obstacle ?? Self.phrase(for: changes.contains("the step") ? ["its text"] : changes)
+            return (count, "in step \(count) of the set-up, \(cause)")
+        }
+        return nil
+    }
+
+    /// Returns true if the machines are those on which the set-up has run.
+    func hasMachines(of stage: SetupStage) async throws -> Bool {
+        try await machineIDs() == stage.machines && stage.machines.count == lab.requests.count
+    }
+
+    static func phrase(for changes: [String]) -> String {
+        let shown = changes.prefix(5) + (changes.count > 5 ? ["\(changes.count - 5) more"] : [])
+        return "\(shown.joined(separator: ", ").printableLine) \(changes.count == 1 ? "has" : "have") changed"
+    }
+
+    private func machineIDs() async throws -> [String] {
+        let names = Set(lab.requests.map(\.name))
+        return try await lab.machines().filter { $0.state != nil && names.contains($0.name) }.map { $0.id ?? "" }.sorted()
+    }
+
+    private func run(_ setup: SetupStep, number: Int) async throws {
+        guard var stage = try lab.store.loadUp(lab.name).stages.last else { return }
+        let label = "setup \(number)/\(lab.topology.setup.count)"
+        let name = lab.secrets(among: lab.values(at: nil)).masking(setup.step.name)
+        let start = Instant.now
+        lab.events(.machine(label, name))
+        let inputs = try await inputs(of: setup, after: stage)
+        var key = try await inputs.key(builds: true)
+        do { (stage.captured, stage.session) = try await perform(setup, number: number, after: stage) } catch {
+            lab.events(.machineFailed(label, name))
+            throw error
+        }
+        lab.events(.machineDone(label, "\(name) (\(start.elapsed.brief))"))
+        let edits = try await inputs.key(builds: false).changes(since: key)
+        if !edits.isEmpty { key.obstacle = key.obstacle ?? "\(Self.phrase(for: edits)) while it ran" }
+        stage.key = inputs.addingNamedFiles(to: key)
+        try await record(stage, as: "step \(number) of the set-up")
+    }
+
+    private func perform(_ setup: SetupStep, number: Int, after stage: SetupStage) async throws
+        -> (captured: [String: String], session: String)
+    {
+        let folder = FileManager.default.temporaryDirectory.appending(path: "lab-setup-\(UUID().uuidString)")
+        try MachineStore.makeFolder(folder)
+        defer { try? FileManager.default.removeItem(at: folder) }
+        let logins = setup.step.place == .host ? try await CommandEnvironment.logins(to: lab, in: folder) : [:]
+        let runner = StepRunner(
+            lab: lab, session: try HostSession(of: lab, content: stage.session, adding: logins), deadline: nil)
+        var values = lab.values(at: nil)
+        for part in setup.parts {
+            let since = Date()
+            let result = try await runner.run(part, number: number, values: &values)
+            guard result.hasFailed else { continue }
+            var secrets = lab.secrets(among: values)
+            secrets.add(in: await lab.services())
+            let shown = result.masking(secrets)
+            let lines =
+                ["step \(number) of the set-up has failed (\(shown.place(in: lab.file))): \(shown.name)"] + shown.reasons
+                + shown.outputExcerpt().nonEmptyLines.map { "| \($0)" }
+                + [await Refusals(of: lab, since: since).note].compactMap(\.self)
+            throw LabError(lines.joined(separator: "\n").printable)
+        }
+        return (runner.captured(values), runner.session.content ?? "")
+    }
+
+    /// Adds a stage to the lab's state, and saves it for the cache if all earlier ones are there.
+    private func record(_ stage: SetupStage, as subject: String) async throws {
+        var stage = stage
+        let state = try lab.store.loadUp(lab.name)
+        stage.checkpoint = nil
+        stage.machines = try await machineIDs()
+        stage.logins = state.logins
+        stage.loadedImages = lab.store.images(of: lab.name).all.map(\.name)
+        try lab.store.update(lab.name) { $0.stages.append(stage) }
+        guard let checkpoints, state.stages.allSatisfy({ $0.checkpoint != nil }) else { return }
+        do {
+            if let obstacle = stage.key.obstacle { throw LabError(obstacle) }
+            try await checkpoints.save(isFinal: state.stages.count == lab.topology.setup.count)
+        } catch {
+            try Task.checkCancellation()
+            lab.events(.note("The cache cannot keep \(subject), because \(error)"))
+        }
+    }
+}

@@ -35,6 +35,7 @@ struct Wait: ReportingVerb {
         try options.store.loadUp(lab.name)
         let goal = ServiceGoal(names[names.count - 1], replicas: replicas.map(Int.init))
         var wait = ServiceWait(lab, for: .services([goal]), timeout: timeout?.duration ?? .seconds(60))
+        wait.countsEarlierTime = true
         let status = try await wait.run()
         progress.finish()
         try await status.print(in: lab, refusalsSince: status.isComplete ? nil : Date(timeIntervalSinceNow: -600))

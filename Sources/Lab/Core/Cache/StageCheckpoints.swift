@@ -54,13 +54,13 @@ struct StageCheckpoints: Sendable {
         try await cache.parking.unpark(entry.parked, as: lab.requests, at: name, attachments: folder)
         try await images.restore(from: folder.appending(path: name))
         let checkpoints = LabCheckpoints(lab.quiet, timeout: min(options.timeout, .seconds(120)))
-        _ = try await checkpoints.rewind(to: name)
+        // From here on, the user could work with the machines after an interruption.
+        _ = try await checkpoints.rewind(to: name) { try lab.store.update(lab.name) { $0.isInTransit = false } }
         for outdated in entry.lab.stages.dropFirst(count).compactMap(\.checkpoint) {
             try await checkpoints.remove(outdated)
             try? FileManager.default.removeItem(at: folder.appending(path: outdated))
         }
         try await waitForMaintenance(after: Date().timeIntervalSince(entry.parked.note.built))
-        try lab.store.update(lab.name) { $0.isInTransit = false }
         for request in lab.requests { lab.events(.machineDone(request.name, "resumed")) }
         if let notice = await standIns { lab.events(.note(notice)) }
     }

@@ -46,7 +46,7 @@ struct LabCache: Sendable {
         let checkpoints = state.stages.prefix { $0.checkpoint != nil }.compactMap { $0.checkpoint.flatMap(state.checkpoint) }
         guard limit > 0, !state.isInTransit, let first = checkpoints.first else { return [] }
         let note = ParkingLot.Note(owner: state.name, built: first.created)
-        let areThere = first.machines.allSatisfy { saved in present.contains { $0.name == saved.name && $0.id == saved.id } }
+        let areThere = first.machines.allSatisfy { saved in present.contains { $0.id == saved.id && $0.problem == nil } }
         guard areThere, !note.hasExpired else { return [] }
         try store.update(state.name) {
             $0.isInTransit = true

@@ -123,6 +123,21 @@ public struct LabCheckpoints: Sendable {
         return checkpoint
     }
 
+    /// Gives the checkpoint after the set-up a second name, which saves nothing again.
+    ///
+    /// - Returns: false if there is none, or if the name is taken.
+    func nameLastStage(_ name: String, progress: Checkpoint.Progress) throws -> Bool {
+        let state = try lab.store.loadUp(lab.name)
+        guard state.checkpoint(name) == nil, var checkpoint = state.stages.last?.checkpoint.flatMap(state.checkpoint) else {
+            return false
+        }
+        checkpoint.fleetName = checkpoint.storedName
+        checkpoint.name = name
+        checkpoint.progress = progress
+        try updateState { $0.checkpoints.append(checkpoint) }
+        return true
+    }
+
     /// The machines of the lab, running or off.
     ///
     /// - Throws: ``LabError`` if there is none, or if a machine is in another state.
@@ -237,7 +252,8 @@ public struct LabCheckpoints: Sendable {
         let present = Set(try await lab.fleet.machines().map(\.name))
         for checkpoint in incomplete {
             let machines = checkpoint.machines.map(\.name).filter(present.contains)
-            if !machines.isEmpty { try await lab.fleet.removeCheckpoint(checkpoint.storedName, of: machines) }
+            let hasOtherName = state.checkpoints.contains { $0.isComplete && $0.storedName == checkpoint.storedName }
+            if !machines.isEmpty, !hasOtherName { try await lab.fleet.removeCheckpoint(checkpoint.storedName, of: machines) }
             try updateState { $0.checkpoints.removeAll { $0.storedName == checkpoint.storedName && !$0.isComplete } }
         }
     }

@@ -80,6 +80,10 @@ public struct LabReset: Sendable {
 
     private func save(_ name: String, at position: Checkpoint.Progress) async throws {
         guard !lab.topology.isLight, try await !lab.machines().isEmpty else { return }
-        try await LabCheckpoints(lab.quiet).create(name, replaces: true, whenIdle: true, progress: position)
+        let checkpoints = LabCheckpoints(lab.quiet)
+        if name == Self.beforeSteps, lab.isNew, try checkpoints.nameLastStage(name, progress: position) { return }
+        lab.events(.machine("checkpoint", "saving the machines for lab reset"))
+        try await checkpoints.create(name, replaces: true, whenIdle: true, progress: position)
+        lab.events(.machineDone("checkpoint", "saved"))
     }
 }

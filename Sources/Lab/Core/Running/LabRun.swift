@@ -48,6 +48,7 @@ public struct LabRun: Sendable {
         let wasUp = try lab.store.load(lab.name) != nil
         var lab = lab
         lab.isTemporary = !wasUp && !options.keepsLab && !options.up.keepsOnFailure && !options.runner.failures.savesMachines
+        lab.isNew = !wasUp
         lab.keepsMachines = wasUp && !options.isInPlace
         var runner = options.runner
         if let from = options.from {

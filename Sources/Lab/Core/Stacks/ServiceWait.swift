@@ -18,6 +18,8 @@ public struct ServiceWait {
     private let deadline: Instant
     /// False if tasks count as soon as they run, because the same services have proved that they stay.
     package var hasProbation = true
+    /// True if the time that tasks have run before the wait counts for their probation.
+    package var countsEarlierTime = false
     /// Values to mask in the output of failed tasks, besides the lab's secrets and those in the services' environments.
     package var secrets = Secrets()
     private var manager: String?
@@ -45,12 +47,20 @@ public struct ServiceWait {
                 if status.isComplete || failedChecks == 6 || .now >= deadline && !mayProve {
                     return try await explained(try await withBuildsChecked(status, sample), sample)
                 }
+                if countsEarlierTime, mayProve { try await addEarlierTime(sample) }
                 let progress = status.services.map { "\($0.name) \($0.running)/\($0.wanted)" }.joined(separator: ", ")
                 if progress != shown { lab.events(.note("Services: \(progress)")) }
                 shown = progress
             }
             try await Time.sleep(for: .milliseconds(500))
         }
+    }
+
+    /// Moves the starts of old tasks back, once. The next sample decides, so that the swarm can react to a change just before the wait.
+    private mutating func addEarlierTime(_ sample: SwarmSample) async throws {
+        countsEarlierTime = false
+        let ages = await TaskAges(lab: lab)(sample.tasks, nodes: sample.nodes, machines: try await lab.machines())
+        for (task, age) in ages { starts[task] = .now - age }
     }
 
     /// Returns nil if no manager answers, and there is time to try again.

@@ -49,12 +49,21 @@ extension LibvirtDriver {
     private static let (failedStatus, unfinishedStatus): (Int32, Int32) = (65, 75)
 
     /// Repeats a script until it ends with status 0 or ``failedStatus``.
-    private func waitForLogin(running script: String, isFirstBoot: Bool, isKept: Bool, log: Log) async throws -> CommandResult {
+    private func waitForLogin(running script: String, isFirstBoot: Bool, isKept: Bool, log: @escaping Log) async throws
+        -> CommandResult
+    {
         var client = ssh
         client.attempts = 1
         let (domain, start) = (try await requireDomain(), SuspendingClock.now)
         var (watch, state) = (BootWatch(isFirstBoot: isFirstBoot), "nothing answers")
-        var (nextLook, nextReport) = (start, start + .seconds(30))
+        var nextLook = start
+        let reports = Task {
+            while true {
+                try await Task.sleep(for: .seconds(30))
+                log("Still booting after \((SuspendingClock.now - start).components.seconds) s...")
+            }
+        }
+        defer { reports.cancel() }
         func failure(_ text: String) async -> MachineError {
             .failed(await explain("\"\(name)\" \(text) (last: \(state.printableLine)).", machine: isKept ? name : nil))
         }
@@ -68,16 +77,14 @@ extension LibvirtDriver {
                 if result.status == Self.unfinishedStatus { watch.noteLogin() }
                 state =
                     result.status == Self.unfinishedStatus ? "cloud-init is still at work" : String(result.errorText.suffix(300))
-            } catch let error as SSHFailure { state = error.reason } catch CommandError.timedOut {}
+            } catch let error as SSHFailure { state = error.reason } catch CommandError.timedOut {
+                if isFirstBoot { state = "a login hangs, or cloud-init is still at work" }
+            }
             if SuspendingClock.now >= nextLook {
                 nextLook = .now + .seconds(3)
                 if let reason = watch.failure(seeing: await host.consoleTail(of: domainName, lines: 200) ?? "") {
                     throw await failure(reason)
                 }
-            }
-            if SuspendingClock.now >= nextReport {
-                nextReport = .now + .seconds(30)
-                log("Still booting after \((SuspendingClock.now - start).components.seconds) s...")
             }
             try await Task.sleep(for: .seconds(1))
         }

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # await-cloud-init [user-data]: prints the warnings of cloud-init once it has finished. Exit status 75 if it has not, 65 if it has failed.
 result=/run/cloud-init/result.json log=/var/log/cloud-init.log
-for _ in $(seq 15); do [ -s $result ] || sleep 1; done
+# Each further login would slow the boot down.
+for _ in $(seq 300); do [ -s $result ] || sleep 1; done
 [ -s $result ] || exit 75
 # The user data may ask for a reboot, which begins when cloud-init has ended.
 if grep -qs 'will execute: shutdown' $log && [ "$(grep -c "running 'modules:final'" $log)" = 1 ]; then exit 75; fi

@@ -245,6 +245,19 @@ private final class Project: Sendable {
         #expect(error?.description.contains("has not run on all machines") == true)
     }
 
+    @Test func theStateBeforeTheStepsOfANewLabIsNotSavedAgain() async throws {
+        let project = try Project()
+        try await project.up()
+        var lab = try project.workspace()
+        lab.isNew = true
+        let saved = project.fixture.fleet.state.withLock { $0.checkpoints.keys.sorted() }
+        try await LabReset(lab).prepareBeforeSteps()
+        _ = try await LabCheckpoints(lab).rewind(to: "step-1")
+        try await LabCheckpoints(lab).remove("step-1")
+        #expect(project.fixture.fleet.state.withLock { $0.checkpoints.keys.sorted() } == saved)
+        #expect(project.fixture.fleet.calls.count { $0.hasPrefix("checkpoint ") } == saved.count)
+    }
+
     @Test func freshBuildsTheLabAndReplacesItsEntry() async throws {
         let project = try Project()
         try await project.cycle()

@@ -243,6 +243,18 @@ bench-machine: sudo setup-tests images
 bench-servers: sudo setup-tests images
 	$(AS_ROOT) scripts/bench/servers $(RUNS)
 
+# Compares the two ways in which light machines are reset.
+bench-reset: sudo setup-tests images
+	$(AS_ROOT) Tests/Software/images/build $(SOFTWARE) postgres app
+	$(AS_ROOT) env PATH="$(abspath bin):$$PATH" scripts/environments/in-testbed scripts/bench/reset $(RUNS_OPTION) $(SOFTWARE)
+
+# Compares starts, checkpoints and rewinds of cloud images with Vagrant. IMAGE replaces the tests' image like Ubuntu.
+bench-peers: sudo setup-tests images test-ansible
+	scripts/setup --peers
+	$(if $(IMAGE),,$(AS_ROOT) Tests/Systems/images/build $(SYSTEMS))
+	$(AS_ROOT) env PATH="$(abspath bin):$(abspath .build/system-tools/bin):$$PATH" \
+		scripts/environments/in-testbed scripts/bench/peers $(RUNS_OPTION) $(or $(IMAGE),$(SYSTEMS)/ubuntu.qcow2)
+
 # Compares a lab with Docker's Swarm mode, by step and program.
 bench-lab: sudo setup-tests images
 	$(AS_ROOT) scripts/bench/lab $(RUNS_OPTION)

@@ -359,7 +359,10 @@ let package = Package(
             path: "Tests/Lab/Page", swiftSettings: settings),
         .testTarget(
             name: "LabClassesTests",
-            dependencies: ["Checkout", "LabCoreTests", "LabFakes", "LabClasses", "LabCore", "LabHosts", "LabFile", "Processes"],
+            dependencies: [
+                "Checkout", "LabCoreTests", "LabFakes", "LabClasses", "LabCore", "LabHosts", "LabFile", "MachineHost",
+                "Processes",
+            ],
             path: "Tests/Lab/Classes", exclude: ["Recorded"], swiftSettings: settings),
         .testTarget(
             name: "LabCoreTests",

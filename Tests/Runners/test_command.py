@@ -60,6 +60,49 @@ def test_the_environment_works_before_and_after_a_reset() -> None:
     )
 
 
+def test_a_reset_restarts_a_stack_and_repeats_the_steps_after_it() -> None:
+    Path("compose.yaml").write_text(
+        """
+        name: shop
+        services:
+          db:
+            image: busybox
+            init: true
+            command: sleep 1d
+            volumes: ["data:/data"]
+            deploy: {placement: {constraints: [node.role == worker]}}
+          web: {image: whoami, ports: ["8080:80"], deploy: {replicas: 2}}
+        volumes: {data: }
+        """
+    )
+    seed = "docker exec $(docker ps -qf name=db) sh -c 'echo steps | tee -a /data/rows /dev/shm/cache'"
+    # With images as small as these, new machines would be there sooner.
+    steps = [{"deploy": "compose.yaml"}, {"on": "host", "run": "sleep 7"}, {"on": "worker-1", "run": seed}]
+    Path("cluster.yaml").write_text(json.dumps({"name": "command", "managers": 1, "workers": 1, "steps": steps}))
+    run(
+        """
+        db() { lab ssh command worker-1 -- "docker exec \\$(docker ps -qf name=db) sh -c '$1'"; }
+        state() {
+            db 'cat /data/rows /dev/shm/cache'
+            docker stack ps shop --format '{{.Name}} {{.DesiredState}} {{.Error}}' | sort
+            docker service ps shop_web --format '{{.Node}}' | sort
+            docker info --format '{{.Swarm.Cluster.Spec.Orchestration.TaskHistoryRetentionLimit}}'
+            curl -so /dev/null -w '%{http_code}\\n' "$LAB_ADDRESS_WORKER_1:8080"
+            lab checkpoints --format json
+        }
+        state >first
+        for damage in 'lab fault kill worker-1' 'docker-machine rm -y worker-1' 'lab fault cut worker-1'; do
+            db 'echo test | tee -a /data/rows /dev/shm/cache'
+            docker service rm shop_web
+            $damage
+            lab reset --format json | grep -Eo 'rewind|recreate' >>methods
+            state | diff first -
+        done
+        """
+    )
+    assert Path("methods").read_text().split() == ["rewind", "recreate", "rewind"]
+
+
 def test_of_two_resets_at_once_one_is_refused() -> None:
     run(
         """

@@ -1,6 +1,7 @@
 import Foundation
 import LabCore
 import LabFile
+import MachineHost
 
 /// The lab of one student.
 public struct ClassLab: Sendable {
@@ -66,11 +67,10 @@ public struct ClassLab: Sendable {
             try lab.store.save(known ?? LessonProgress(), of: lab.name)
             return
         }
-        let undo = LessonUndo(lab: lab)
         // An interrupted attempt has done some of the steps.
-        if wasThere { try await undo.createAgain() } else { _ = try await LabStart(lab).run() }
+        if wasThere { try await LabHistory(lab, for: .lesson).recreateMachines() } else { _ = try await LabStart(lab).run() }
         var progress = known ?? LessonProgress()
-        (progress.position, _) = try await undo.repeatSteps(after: .init(step: 0, name: ""), until: finished + 1)
+        progress.position = try await StepRepetition(lab: lab, until: finished).run(from: .start, until: finished)
         try lab.store.save(progress, of: lab.name)
     }
 
@@ -80,9 +80,24 @@ public struct ClassLab: Sendable {
     }
 
     /// Takes a lab down whose file may be gone. Does nothing if it is not up.
-    public static func takeDown(_ name: String, fleet: any Fleet, store: LabStore) async throws {
+    public static func takeDown(_ name: String, fleet: any Fleet, store: LabStore, fillsCache: Bool = true) async throws {
         let lock = try await LabLock.waiting(for: { try store.lock(name) })
         defer { lock.release() }
-        _ = try await LabDown(name, fleet: fleet, store: store).run()
+        var down = LabDown(name, fleet: fleet, store: store)
+        down.fillsCache = fillsCache
+        _ = try await down.run()
+    }
+
+    /// Takes all labs of a seat down.
+    ///
+    /// - Parameter wasUsed: true if a student has had the seat. They may know its keys, so the cache must not pass those to the next one.
+    public static func clearSeat(_ store: MachineStore, fleet: any Fleet, wasUsed: Bool) async throws {
+        let labs = LabStore(root: store.root)
+        for lab in labs.labs() { try await takeDown(lab.name, fleet: fleet, store: labs, fillsCache: !wasUsed) }
+        if wasUsed {
+            let entries = ParkingLot(store: store).entries.map(\.id)
+            try await fleet.parking?.evict { entries.contains($0.id) }
+        }
+        store.removeIfUnused()
     }
 }

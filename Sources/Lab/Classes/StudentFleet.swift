@@ -10,6 +10,8 @@ struct StudentFleet: FleetDecorator {
     /// The most bytes that a command may print.
     var limit = 8 << 20
 
+    var parking: (any MachineParking)? { fleet.parking }
+
     func run(
         _ command: String, on name: String, input: Data?, timeout: Duration, output: @escaping OutputHandler
     ) async throws -> CommandResult {

@@ -72,6 +72,10 @@ CALL(int, virDomainGetUUIDString, (virDomainPtr domain, char *buf), (domain, buf
 CALL(char *, virDomainGetXMLDesc, (virDomainPtr domain, unsigned int flags), (domain, flags))
 CALL(int, virDomainBlockResize, (virDomainPtr dom, const char *disk, unsigned long long size, unsigned int flags),
      (dom, disk, size, flags))
+CALL(int, virDomainBlockCommit, (virDomainPtr dom, const char *disk, const char *base, const char *top, unsigned long bandwidth,
+     unsigned int flags), (dom, disk, base, top, bandwidth, flags))
+CALL(int, virDomainGetBlockJobInfo, (virDomainPtr dom, const char *disk, virDomainBlockJobInfoPtr info, unsigned int flags),
+     (dom, disk, info, flags))
 CALL(virDomainPtr, virDomainDefineXML, (virConnectPtr conn, const char *xml), (conn, xml))
 CALL(int, virDomainUndefineFlags, (virDomainPtr domain, unsigned int flags), (domain, flags))
 CALL(int, virConnectListAllDomains, (virConnectPtr conn, virDomainPtr **domains, unsigned int flags), (conn, domains, flags))

@@ -27,6 +27,12 @@ extension Domain {
             "start domain \(name)")
     }
 
+    /// Starts QEMU without running the guest. libvirt stops it again when the connection ends.
+    public func startHalted() throws(LibvirtError) {
+        let flags = VIR_DOMAIN_START_PAUSED.rawValue | VIR_DOMAIN_START_AUTODESTROY.rawValue
+        try check(virDomainCreateWithFlags(handle, flags), "start domain \(name)")
+    }
+
     /// Requests a shutdown through the guest agent or else the power button, and returns immediately. ``state()`` shows when the guest is
     /// off.
     public func shutdown() throws(LibvirtError) {

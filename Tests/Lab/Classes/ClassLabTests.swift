@@ -1,5 +1,6 @@
 import Foundation
 import LabFakes
+import MachineHost
 import Processes
 import Testing
 
@@ -21,6 +22,23 @@ import Testing
         #expect(try await lab.isUp())
         #expect(lesson.names == ["base", "one"])
         try await lesson.learn { _ in try await lesson.wait("the second exercise") { $0.current == 1 && $0.finishedSteps == 2 } }
+    }
+
+    @Test(arguments: [false, true])
+    func `a seat resumes in the next class unless a student has had it`(wasUsed: Bool) async throws {
+        defer { lesson.lab.end() }
+        let (fleet, store) = (lesson.lab.fleet, lesson.lab.store.machines)
+        let parking = FakeParking(for: fleet, store: store)
+        defer { withExtendedLifetime(parking) {} }
+        fleet.store.withLock { $0 = store }
+        let lab = try lab()
+        try await lab.bringUp(finishedSteps: 0)
+        // The trainer's reset keeps the student.
+        try await lab.takeDown()
+        try await lab.bringUp(finishedSteps: 0)
+        #expect(fleet.calls.count { $0 == "create a" } == 1)
+        try await ClassLab.clearSeat(store, fleet: fleet, wasUsed: wasUsed)
+        #expect(ParkingLot(store: store).entries.count == (wasUsed ? 0 : 1))
     }
 
     @Test func `an interrupted preparation begins again`() async throws {

@@ -15,7 +15,7 @@ import Testing
             trainerKey: "trainerkey", isLight: true, elsewhere: [ClassKey.digest("gracek2k"): "https://10.0.0.2:8443"])
         try store.save(roster)
         let host = Classroom.Host(
-            open: { _, _, _ in throw LabError("no machines") }, remove: { _ in },
+            open: { _, _, _ in throw LabError("no machines") }, remove: { _, _ in },
             certify: { _, _ in throw LabError("no certificates") },
             log: { _ in })
         let classroom = try Classroom("swarm", store: store, host: host)

@@ -20,8 +20,13 @@ setup:
   - {on: host, run: "scp -F $LAB_SSH_CONFIG role/file manager-1:", sources: [role/]}
   - {deploy: compose.yaml}
 steps:
-  - {on: worker-1, run: "test ! -e dirt; touch dirt; sync; cat built", expect: {contains: "${built}"}}
+  - {on: worker-1, run: "test ! -e dirt; touch dirt; sync; cat built", expect: {stdout: {contains: "${built}"}}}
   - {expect: {http: {url: "http://${machine.worker-1.ip}:8080", status: 200}}}
+"""
+STACK = """
+name: shop
+services: {web: {image: nginx, ports: ["8080:80"], secrets: [key, token], environment: {A: a, B: b, C: c}}}
+secrets: {key: {file: key}, token: {file: token}}
 """
 SMALL = "name: small\nmachines: {one: {role: none, memory: 512, disks: [1G], networks: [10.7.0.0/24]}}\n"
 VOLUMES = "ls /var/lib/libvirt/images/swarmlab | grep = || :"
@@ -44,8 +49,8 @@ def entries() -> list[str]:
 
 def test_each_run_starts_from_the_set_up_and_an_edit_repeats_only_its_steps() -> None:
     Path("lab.yaml").write_text(LAB)
-    Path("compose.yaml").write_text("name: shop\nservices: {web: {image: nginx, ports: ['8080:80']}}\n")
-    sh("mkdir role; echo one >role/file; lab up lab.yaml")
+    Path("compose.yaml").write_text(STACK)
+    sh("mkdir role; echo one | tee role/file key token; lab up lab.yaml")
     built = on("worker-1", "cat built")
     volumes = len(sh(VOLUMES).split())
     on("worker-1", "echo canary-of-the-user >dirt; sync")
@@ -57,6 +62,13 @@ def test_each_run_starts_from_the_set_up_and_an_edit_repeats_only_its_steps() ->
     for _ in range(int(os.environ.get("HITS", "2"))):
         assert "from the cache, after step 3 of its set-up; it was built" in sh("lab run lab.yaml")
     assert len(entries()) == 1
+
+    # faketime waits for all processes that have its pipe, such as the registry.
+    later = "NO_FAKE_STAT=1 faketime -m --exclude-monotonic -f +6d sh -c 'exec \"$@\" 3>&- 4>&- 5>&- 6>&-' sh"
+    assert "it was built 6 days ago" in sh(f"{later} lab up lab.yaml")
+    assert abs(int(on("worker-1", "date +%s")) - time.time() - 6 * 86400) < 10
+    on("manager-1", "docker service create --quiet --mode global --name later busybox sleep 1d")
+    sh("docker $(machine config worker-1) ps | grep later; lab down lab.yaml")
 
     output = sh("echo two >role/file; lab up lab.yaml")
     assert "after step 1 of its set-up" in output and "role/ has changed" in output

@@ -227,7 +227,9 @@ package final class FakeFleet: Fleet, Sendable {
         swarms.rewind(to: checkpoint)
     }
 
-    package func removeCheckpoint(_ checkpoint: String, of machines: [String]) async throws {
+    package func removeCheckpoint(_ checkpoint: String, of machines: [String], log: @escaping @Sendable (String) -> Void)
+        async throws
+    {
         record("removeCheckpoint \(checkpoint) \(machines.joined(separator: " "))")
         try failIfAsked("removeCheckpoint")
         state.withLock {

@@ -20,6 +20,15 @@ extension ClassStore {
         try JSONEncoder().encode(instances.sorted()).write(to: instancesFile, options: .atomic)
     }
 
+    /// Returns true if a student has opened the lab of an instance since the class began.
+    public func wasUsed(_ instance: String) -> Bool { FileManager.default.fileExists(atPath: useMarker(of: instance).path) }
+
+    public func noteUse(of instance: String) throws {
+        if !wasUsed(instance) { try Data().write(to: useMarker(of: instance), options: .atomic) }
+    }
+
+    private func useMarker(of instance: String) -> URL { folder.appending(path: "\(instance).used") }
+
     /// Prevents a second server for the same class.
     public func lock(_ name: String) throws -> LabLock {
         do { return try LabLock(folder.appending(path: "server.lock"), lab: name) } catch {

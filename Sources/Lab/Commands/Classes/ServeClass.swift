@@ -37,13 +37,9 @@ struct ServeClass: AsyncParsableCommand {
         let (root, options) = (MachineStore(root: options.store.folder.deletingLastPathComponent()), options)
         let host = Classroom.Host(
             open: { roster, instance, section in try await Self.open(roster, section, in: root.instance(instance), options) },
-            remove: { instance in
+            remove: { instance, wasUsed in
                 let store = root.instance(instance)
-                let labs = LabStore(root: store.root)
-                for lab in labs.labs() {
-                    try await ClassLab.takeDown(lab.name, fleet: try await options.fleet(of: store), store: labs)
-                }
-                store.removeIfUnused()
+                try await ClassLab.clearSeat(store, fleet: options.fleet(of: store), wasUsed: wasUsed)
             },
             certify: { folder, names in
                 let known = (folder.appending(path: "server.pem"), folder.appending(path: "server-key.pem"))

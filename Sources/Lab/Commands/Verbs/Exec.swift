@@ -52,10 +52,7 @@ struct Exec: LabVerb {
     /// Selects machines that exist, and those that are named. The roles `managers` and `workers` refer to the current swarm, not to the lab file.
     static func select(_ text: String, _ workspace: Workspace) async throws -> [String] {
         let selection = MachineSelection(text)
-        var roles: [String: TopologyMachine.Role] = [:]
-        if selection.namesRoles {
-            for machine in try await LabSnapshot.capture(workspace).machines { roles[machine.name] = machine.node?.role }
-        }
+        let roles = selection.namesRoles ? try await workspace.roles() : [:]
         let wanted = try selection.machines(of: workspace.topology, roles: roles)
         let machines = try await workspace.machines()
         try workspace.checkAwake(machines)

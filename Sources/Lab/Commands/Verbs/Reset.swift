@@ -6,7 +6,7 @@ import MachineHost
 struct Reset: ReportingVerb {
     struct Result: Report {
         let lab: String
-        let method: LabReset.Method
+        let method: LabHistory.Method
         let seconds: Double
     }
 
@@ -14,8 +14,9 @@ struct Reset: ReportingVerb {
         abstract: "Return the lab of lab run -- <command> to the state after its steps.",
         discussion: """
             Call this command from a test. It discards everything that has happened on the machines since the steps, and ends all \
-            faults. Virtual machines rewind. Light machines, and virtual machines of which one was removed, are created again with the \
-            same addresses and repeat the steps; if the lab was up before the run, that needs lab run --in-place. A second reset at the same time is refused.
+            faults. Virtual machines rewind. Light machines restart with the files that they had after the first deployments, and repeat \
+            the other steps. If neither is possible, the machines are created again with the same addresses and repeat all steps; if the \
+            lab was up before the run, that needs lab run --in-place. A second reset at the same time is refused.
             """)
 
     @OptionGroup var options: LabOptions

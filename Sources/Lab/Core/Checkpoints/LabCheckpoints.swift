@@ -26,7 +26,7 @@ public struct LabCheckpoints: Sendable {
     ///
     /// - Throws: ``LabError`` if the lab is not up.
     public func all() throws -> [Checkpoint] {
-        try lab.store.loadUp(lab.name).checkpoints.filter { $0.isComplete && !$0.isStage }
+        try lab.store.loadUp(lab.name).checkpoints.filter { $0.isComplete && !$0.isStage && !$0.isRestartPoint }
     }
 
     /// - Throws: ``LabError`` with the existing names if there is no such checkpoint.
@@ -253,7 +253,9 @@ public struct LabCheckpoints: Sendable {
         for checkpoint in incomplete {
             let machines = checkpoint.machines.map(\.name).filter(present.contains)
             let hasOtherName = state.checkpoints.contains { $0.isComplete && $0.storedName == checkpoint.storedName }
-            if !machines.isEmpty, !hasOtherName { try await lab.fleet.removeCheckpoint(checkpoint.storedName, of: machines) }
+            if !machines.isEmpty, !hasOtherName {
+                try await lab.fleet.removeCheckpoint(checkpoint.storedName, of: machines, log: lab.warnings)
+            }
             try updateState { $0.checkpoints.removeAll { $0.storedName == checkpoint.storedName && !$0.isComplete } }
         }
     }

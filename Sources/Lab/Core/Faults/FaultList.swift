@@ -62,7 +62,7 @@ public struct FaultList: Sendable {
                 return needs.isEmpty ? nil : (["check"] + needs, nil)
             }
             try save(all() + [ActiveFault(fault: fault, end: Date() + fault.time.seconds)])
-            try await update(affected)
+            try await update(affected, to: all())
         }
     }
 
@@ -84,15 +84,16 @@ public struct FaultList: Sendable {
             let isEverything = machines.isEmpty && name == nil
             // The end of all faults needs no list, so it also repairs a damaged one.
             let before = isEverything ? [] : try all()
+            let listed = isEverything ? (try? all(now: .distantPast)).map(affected(by:)) ?? Set(names) : []
             let after = before.compactMap { entry -> ActiveFault? in
                 guard name == nil || entry.fault.name == name else { return entry }
                 guard !machines.isEmpty, let rest = entry.fault.without(machines, among: names) else { return nil }
                 return ActiveFault(fault: rest, end: entry.end)
             }
+            let changed = affected(by: before.filter { !after.contains($0) })
+            // The list changes last, so that a repetition visits the same machines.
+            try await update(listed.union(changed).union(machines), to: after)
             try save(after)
-            let healed = isEverything ? names : []
-            let changed = before.filter { !after.contains($0) }.map(\.fault)
-            try await update(changed.reduce(into: Set(healed + machines)) { $0.formUnion($1.machines + $1.ends(among: names)) })
             if let undone { throw LabError(undone) }
         }
     }
@@ -124,13 +125,13 @@ public struct FaultList: Sendable {
     private func systemMachines(withFaultsAfter date: Date) -> Set<String> {
         let systems = lab.systemMachines
         guard !systems.isEmpty, let faults = try? all(now: date) else { return [] }
-        return systems.intersection(faults.flatMap { $0.fault.machines + $0.fault.ends(among: names) })
+        return systems.intersection(affected(by: faults))
     }
 
     /// Puts machines that have started again into the state that the faults in force demand.
     func renew(_ machines: [String]) async throws {
         guard try !all().isEmpty else { return }
-        try await exclusively { try await update(Set(machines)) }
+        try await exclusively { try await update(Set(machines), to: all()) }
     }
 
     /// Continues the faults that machines had when they were saved, for the rest of their time.
@@ -140,7 +141,7 @@ public struct FaultList: Sendable {
         try await exclusively {
             try save(entries.map { ActiveFault(fault: $0.fault, end: $0.end + pause) })
             // The host has corrected the clocks.
-            try await update(Set(entries.flatMap { $0.fault.machines + $0.fault.ends(among: names) }))
+            try await update(affected(by: entries), to: all())
         }
     }
 
@@ -165,12 +166,16 @@ public struct FaultList: Sendable {
 
     private var names: [String] { lab.topology.machines.map(\.name) }
 
-    /// Brings machines into the state that the list describes.
-    private func update(_ machines: Set<String>) async throws {
+    private func affected(by entries: [ActiveFault]) -> Set<String> {
+        Set(entries.flatMap { $0.fault.machines + $0.fault.ends(among: names) })
+    }
+
+    /// Brings machines into the state that a list describes.
+    private func update(_ machines: Set<String>, to faults: [ActiveFault]) async throws {
+        guard !machines.isEmpty else { return }
         let present = try await lab.machines()
         let addresses = present.reduce(into: [:]) { $0[$1.name] = $1.address.flatMap { IPv4Address($0) }?.description }
         let further = present.reduce(into: [:]) { $0[$1.name] = $1.furtherAddresses.compactMap { IPv4Address($0)?.description } }
-        let faults = try all()
         let names = names
         try await run(on: machines) { name in
             (["begin"], FaultPlan(of: name, faults: faults, machines: names, addresses: addresses, further: further, now: Date()))

@@ -86,7 +86,7 @@ public protocol Fleet: Sendable {
         async throws
 
     /// Removes a checkpoint, complete or not. Does nothing if it does not exist.
-    func removeCheckpoint(_ checkpoint: String, of machines: [String]) async throws
+    func removeCheckpoint(_ checkpoint: String, of machines: [String], log: @escaping @Sendable (String) -> Void) async throws
 
     /// Nil if the machines cannot be kept in the cache.
     var parking: (any MachineParking)? { get }

@@ -48,8 +48,10 @@ extension FleetDecorator {
     {
         try await fleet.rewind(to: checkpoint, of: machines, unresponsive: unresponsive, log: log)
     }
-    package func removeCheckpoint(_ checkpoint: String, of machines: [String]) async throws {
-        try await fleet.removeCheckpoint(checkpoint, of: machines)
+    package func removeCheckpoint(_ checkpoint: String, of machines: [String], log: @escaping @Sendable (String) -> Void)
+        async throws
+    {
+        try await fleet.removeCheckpoint(checkpoint, of: machines, log: log)
     }
     package var hostVariables: [String: String] { fleet.hostVariables }
     package func standInNotice(for order: ImageOrder) async -> String? { await fleet.standInNotice(for: order) }

@@ -17,7 +17,9 @@ extension LibvirtFleet {
         try await self.machines.rewind(to: checkpoint, of: machines, unresponsive: unresponsive, log: log)
     }
 
-    public func removeCheckpoint(_ checkpoint: String, of machines: [String]) async throws {
-        try await self.machines.removeCheckpoint(checkpoint, of: machines) { _ in }
+    public func removeCheckpoint(_ checkpoint: String, of machines: [String], log: @escaping @Sendable (String) -> Void)
+        async throws
+    {
+        try await self.machines.removeCheckpoint(checkpoint, of: machines, log: log)
     }
 }

@@ -69,6 +69,7 @@ public actor LessonGuide {
     private var steps: [Step] { lab.topology.steps }
     /// The number of the current step, starting at 1.
     private var number: Int { progress.position.step + 1 }
+    private var history: LabHistory { LabHistory(lab, for: .lesson) }
     private var wording: LessonWording { LessonWording(lab.topology, language: language, values: values, machines: machines) }
 
     /// - Parameters:
@@ -178,7 +179,7 @@ public actor LessonGuide {
                     let isShown = !isSkipped && progress.solved.contains(number)
                     if !goesOn || isShown || exercise.afterwards != nil { return try await celebrate() }
                     // Light machines cannot be saved after the steps without text that may follow.
-                    if lab.topology.isLight { await saveCheckpoint() }
+                    if !history.keepsProcesses { await saveCheckpoint() }
                     return
                 }
                 pause = max(.seconds(1), runner.pause(afterChecks: start.elapsed))
@@ -314,7 +315,7 @@ public actor LessonGuide {
     }
 
     private func finish(_ step: Step) async throws {
-        progress.position = runner.progress(after: number, step, values)
+        progress.position = runner.position(after: number, values)
         progress.hints = 0
         if step.exercise != nil, !steps.dropFirst(number - 1).contains(where: { $0.exercise != nil }) { effort.finished = Date() }
         if !step.isProof, lab.topology.machines.contains(where: { $0.creation == .steps }) {
@@ -352,15 +353,15 @@ public actor LessonGuide {
             lab.events = { [weak self] event in
                 if case .stepStarted(let number, _, _) = event { Task { await self?.showRepetition(of: number - 1) } }
             }
-            let (position, session) = try await LessonUndo(lab: lab).back(toStep: exercises[target] + 1)
-            runner = StepRunner(lab: self.lab, session: session, deadline: nil)
+            let position = try await LabHistory(lab, for: .lesson).undo(toStep: exercises[target] + 1)
+            runner = StepRunner(lab: self.lab, session: try HostSession(of: lab, content: position.session), deadline: nil)
             progress.position = position
             progress.solved = progress.solved.filter { $0 <= exercises[target] }
             progress.hints = 0
             (effort.undos, effort.finished) = (effort.undos + 1, nil)
             values = lab.values(at: position)
             try save()
-            try await LessonUndo(lab: lab).removeCheckpoints(after: position)
+            try await history.removeCheckpoints(after: position.step)
         } catch {
             try Task.checkCancellation()
             notice = LessonMessage.failure(error)
@@ -388,11 +389,11 @@ public actor LessonGuide {
     private func saveCheckpoint() async {
         let (number, values, runner) = (number, values, runner)
         do {
-            guard try LessonUndo(lab: lab).needsCheckpoint(after: number - 1) else { return }
+            guard try history.needsCheckpoint(after: number - 1) else { return }
             let lock = try await lab.waitForLock()
             defer { lock.release() }
-            try await runner.createCheckpoint(before: number, values)
-            try await LessonUndo(lab: lab).removeOldCheckpoints()
+            try await history.save(at: runner.position(after: number - 1, values))
+            try await history.removeOldCheckpoints()
         } catch { stage.notice = LessonMessage.failure(error) }
     }
 

@@ -3,7 +3,7 @@ import LabFile
 
 /// The state of the machines before an exercise, to which an ``ExerciseTest`` returns.
 ///
-/// Commands that only change the swarm's objects and the user's files are taken back in place. All others need a ``LessonUndo``.
+/// Commands that only change the swarm's objects and the user's files are taken back in place. All others need the ``LabHistory``.
 struct ExerciseStart {
     /// Has the shell session of the present machines.
     private(set) var runner: StepRunner
@@ -22,11 +22,17 @@ struct ExerciseStart {
 
     /// - Throws: ``StepError``, or `CancellationError`.
     mutating func save(before attempt: Step) async throws {
-        if !hasCheckpoint, !lab.topology.isLight || lab.topology.isRestartable(after: number - 1) {
-            try await runner.createCheckpoint(before: number, values)
-        }
+        if !hasCheckpoint { try await saveMachines() }
         (hasCheckpoint, savedOn) = (true, nil)
         if case .machine(let name) = attempt.place, await ask(name, to: "save") { savedOn = name }
+    }
+
+    /// - Throws: ``StepError``, or `CancellationError`.
+    func saveMachines() async throws {
+        do { try await LabHistory(lab, for: .lesson).save(at: runner.position(after: number - 1, values)) } catch {
+            try Task.checkCancellation()
+            throw StepError(description: "cannot create the checkpoint before the step: \(error)")
+        }
     }
 
     /// Returns true if a command that has failed has left everything as it was.
@@ -54,7 +60,8 @@ struct ExerciseStart {
     mutating func undo(fallsBack: Bool = true) async throws {
         if runner.isOver { throw StepError(description: "the run timed out") }
         do {
-            let (position, session) = try await LessonUndo(lab: lab.quiet).back(toStep: number, fallsBack: fallsBack)
+            let position = try await LabHistory(lab.quiet, for: .lesson).undo(toStep: number, fallsBack: fallsBack)
+            let session = try HostSession(of: lab, content: position.session)
             runner = StepRunner(lab: lab, session: session, deadline: runner.deadline, writer: runner.writer)
             values = lab.values(at: position)
         } catch {

@@ -51,14 +51,18 @@ public struct LabRun: Sendable {
         lab.isNew = !wasUp
         lab.keepsMachines = wasUp && !options.isInPlace
         var runner = options.runner
+        var history = LabHistory(lab, for: .tests)
+        history.timeout = options.up.timeout
+        if wasUp { try await LabReset(lab).forgetRestartPoint() }
         if let from = options.from {
-            runner.from = try await rewind(to: from)
+            runner.from = try await history.resume(from: from)
             try LabReset(lab).record(hasRunTests: false)
         } else {
             try await checkStepsCanCreate()
             let summary = try await LabStart(lab, options: options.up).run()
             if !wasUp || !summary.isNothing { lab.events(.note("Lab \"\(lab.name)\" is up")) }
-            if options.runner.createsCheckpoints { try await removeStepCheckpoints() }
+            // This run starts from another state than the last one.
+            if options.runner.createsCheckpoints { try await history.removeCheckpoints(after: -1) }
             let isTest = runner.command != nil || !runner.scripts.isEmpty
             if isTest, wasUp || options.keepsLab { try await LabReset(lab).prepareBeforeSteps() }
         }
@@ -76,51 +80,6 @@ public struct LabRun: Sendable {
         let keepsFailure = options.runner.failures.savesMachines && report.results.contains(where: \.hasFailed)
         try await takeDown(wasUp, keeps: hasSaved || (keepsFailure && !report.interrupted))
         return report
-    }
-
-    /// Rewinds the lab to the checkpoint from which the run continues.
-    private func rewind(to name: String) async throws -> Checkpoint {
-        let checkpoints = LabCheckpoints(lab, timeout: options.up.timeout)
-        let checkpoint = try checkpoints.find(name)
-        guard let progress = checkpoint.progress else {
-            let others = try checkpoints.all().filter { $0.progress != nil }.map(\.name)
-            throw LabError(
-                "checkpoint \"\(name)\" was not created by a run, so there is no step to continue from"
-                    + (others.isEmpty
-                        ? "; create such checkpoints with lab run --checkpoint-steps"
-                        : "\nCheckpoints created by a run: \(others.joined(separator: ", "))"))
-        }
-        let steps = lab.topology.steps
-        let now = progress.step == 0 ? [""] : progress.step <= steps.count ? steps[progress.step - 1].names : []
-        guard try now.contains(progress.name) || isOnlyRenamed(progress, of: checkpoint) else {
-            throw LabError(
-                "the lab file has changed: checkpoint \"\(name)\" was created after step \(progress.step), "
-                    + "\"\(progress.name)\", which " + (now.first.map { "is now \"\($0)\"" } ?? "no longer exists")
-                    + "\nRewind without running steps: \(lab.command("rewind")) \(name). Run single steps: lab run --step PATTERN"
-            )
-        }
-        try await MachineChanges(lab).refuse()
-        try await LabStart(lab).checkSetup()
-        let changes = try StepChanges.since(checkpoint, in: lab)
-        guard changes.isEmpty else {
-            throw LabError(
-                "checkpoint \"\(name)\" was created before these were edited: \(changes.joined(separator: "; "))\n"
-                    + "Continue from an earlier checkpoint (\(lab.command("checkpoints"))), or take the lab down "
-                    + "(\(lab.command("down"))) and run all steps")
-        }
-        try await NetworkClosure(lab).apply()
-        let result = try await checkpoints.rewind(to: name)
-        lab.events(.note("Lab \"\(lab.name)\" \(result.description)"))
-        return checkpoint
-    }
-
-    /// Returns true if the lab file has only another name for the last step before a checkpoint.
-    private func isOnlyRenamed(_ progress: Checkpoint.Progress, of checkpoint: Checkpoint) throws -> Bool {
-        let index = progress.step - 1
-        guard lab.topology.steps.indices.contains(index), let source = try checkpoint.source ?? lab.store.load(lab.name)?.source,
-            let old = TopologyReader.read(source).topology?.steps, old.indices.contains(index)
-        else { return false }
-        return old[index].name == progress.name && old[index].action == lab.topology.steps[index].action
     }
 
     /// Refuses a pattern that selects no step, before anything is created.
@@ -142,14 +101,6 @@ public struct LabRun: Sendable {
         throw LabError(
             "no step of lab \"\(lab.name)\" matches /\(only.text)/. Its steps: "
                 + lab.topology.steps.map(\.name).joined(separator: ", "))
-    }
-
-    /// Removes the checkpoints of an earlier run, because this run starts from a different state.
-    private func removeStepCheckpoints() async throws {
-        let checkpoints = LabCheckpoints(lab)
-        for checkpoint in try checkpoints.all() where checkpoint.progress != nil && Names.isStepCheckpoint(checkpoint.name) {
-            try await checkpoints.remove(checkpoint.name)
-        }
     }
 
     /// Detects machines left over from an earlier run, because the steps that create them would fail.

@@ -75,6 +75,7 @@ public struct LabRunner: Sendable {
             options.command.map { [Step(name: $0.text, action: .check)] }
             ?? options.scripts.map { Step(script: $0, isStrict: topology.isStrict) }
         let steps = topology.steps + tests
+        let mayReset = (options.command != nil || options.scripts.count > 1) && options.only == nil
         var secrets = lab.secrets()
         for (index, step) in steps.enumerated() {
             let number = index + 1
@@ -105,6 +106,9 @@ public struct LabRunner: Sendable {
                 let began = Instant.now
                 var misjudged: [Mismatch] = []
                 do {
+                    if mayReset, index <= topology.steps.count, !report.results.contains(where: \.hasFailed) {
+                        try await LabReset(lab).prepareRestart(at: runner.position(after: index, values))
+                    }
                     if isTest, scriptStart == nil { scriptStart = ScriptStart(after: runner, values) }
                     if let command = options.command, let position = scriptStart?.position {
                         (result.exitStatus, result.verdict) = try await command.run(on: lab, at: position, until: deadline)
@@ -133,8 +137,8 @@ public struct LabRunner: Sendable {
                 }
                 if result.hasFailed, skipReason == nil {
                     if step.onFailure == .stop, !options.continues { skipReason = "step \(number) did not pass" }
-                    // New machines would replace those that have failed.
-                    if script != nil, options.failures.savesMachines, topology.isLight {
+                    // A reset would end the processes that have failed.
+                    if script != nil, options.failures.savesMachines, !LabHistory(lab, for: .tests).keepsProcesses {
                         skipReason = "the machines stay as step \(number) left them"
                     }
                 }
@@ -202,18 +206,17 @@ public struct LabRunner: Sendable {
     private func tryUndo(
         before step: Step, number: Int, _ runner: inout StepRunner, _ values: inout [String: String]
     ) async throws {
-        if try LessonUndo(lab: lab).needsCheckpoint(after: number - 1) {
-            try await runner.createCheckpoint(before: number, values)
-        }
+        let history = LabHistory(lab, for: .lesson)
+        var start = ExerciseStart(number: number, runner: runner, values: values)
+        if try history.needsCheckpoint(after: number - 1) { try await start.saveMachines() }
         guard step.exercise != nil else { return }
         let work = lab.topology.steps.prefix(number - 1).last { $0.exercise?.checks.isEmpty == false && $0.puzzle == nil }
-        if lab.topology.isLight, let work, work.exercise?.isRestartable == false {
+        if !history.keepsProcesses, let work, work.exercise?.isRestartable == false {
             throw StepError(
                 description: "an undo would replace the learner's work in \"\(work.name)\" by the solution, "
                     + "because light machines are not saved after it: set \"restartable: true\"")
         }
         let began = Instant.now
-        var start = ExerciseStart(number: number, runner: runner, values: values)
         try await start.undo(fallsBack: false)
         (runner, values) = (start.runner, start.values)
         lab.events(.note("The undo in \"\(step.name)\" took \(began.elapsed.brief)"))

@@ -12,9 +12,7 @@ struct ScriptStart: Sendable {
     /// - Parameter runner: has run the steps, and captured these values.
     init(after runner: StepRunner, _ values: [String: String]) {
         lab = runner.lab
-        let steps = lab.topology.steps
-        position = .init(
-            step: steps.count, name: steps.last?.name ?? "", captured: runner.captured(values), session: runner.session.content)
+        position = runner.position(after: lab.topology.steps.count, values)
     }
 
     /// Returns the machines to this state, and a new shell session with that of the steps.

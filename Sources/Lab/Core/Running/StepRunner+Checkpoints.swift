@@ -10,12 +10,9 @@ extension StepRunner {
             throw StepError(description: "cannot create the checkpoint before the step: \(error)")
         }
         guard !machines.isEmpty else { return lab.events(.note("No checkpoint \(name): there is no machine yet")) }
-        let last = number > 1 ? lab.topology.steps[number - 2].name : ""
-        let progress = Checkpoint.Progress(
-            step: number - 1, name: last, captured: captured(values), session: session.content)
         do {
             // Hide the progress of each machine.
-            try await LabCheckpoints(lab.quiet).create(name, replaces: true, progress: progress)
+            try await LabCheckpoints(lab.quiet).create(name, replaces: true, progress: position(after: number - 1, values))
         } catch {
             try Task.checkCancellation()
             throw StepError(description: "cannot create the checkpoint before the step: \(error)")

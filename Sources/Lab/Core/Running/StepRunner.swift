@@ -230,6 +230,12 @@ struct StepRunner: Sendable {
         .init(step: number, name: step.name, captured: captured(values), session: session.content)
     }
 
+    /// Returns the position after a number of the lab's steps.
+    func position(after count: Int, _ values: [String: String]) -> Checkpoint.Progress {
+        let name = count > 0 ? topology.steps[count - 1].name : ""
+        return .init(step: count, name: name, captured: captured(values), session: session.content)
+    }
+
     /// The captured variables without the constants of the lab file, which may change between runs, and without the user's secrets.
     func captured(_ values: [String: String]) -> [String: String] {
         let secrets = Secrets.ofThisProcess

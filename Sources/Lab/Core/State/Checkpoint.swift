@@ -31,6 +31,9 @@ public struct Checkpoint: Codable, Sendable, Equatable {
             self.captured = captured
             self.session = session
         }
+
+        /// Before the first step.
+        public static let start = Progress(step: 0, name: "")
     }
 
     public var name: String
@@ -52,6 +55,8 @@ public struct Checkpoint: Codable, Sendable, Equatable {
     var source: String?
     /// The digests of the files that the finished steps name, by their paths; nil in checkpoints of older versions.
     var files: [String: String]?
+    /// At a restart point: the services and nodes of the tasks that write to their node's disk.
+    var mountedNodes: [String]?
     /// False while the checkpoint is being created or removed, and after an interruption of either.
     public var isComplete: Bool
 
@@ -73,7 +78,14 @@ public struct Checkpoint: Codable, Sendable, Equatable {
     /// True for the checkpoint of a ``SetupStage``, which users do not see.
     var isStage: Bool { name.wholeMatch(of: #/cache-[0-9a-f]{12}/#) != nil }
 
-    static func newStageName() -> String { "cache-" + UUID().uuidString.suffix(12).lowercased() }
+    /// True for the checkpoint from which light machines are reset, which users do not see either.
+    var isRestartPoint: Bool { name.wholeMatch(of: #/restart-[0-9a-f]{12}/#) != nil }
+
+    static func newStageName() -> String { "cache-" + randomSuffix() }
+
+    static func newRestartPointName() -> String { "restart-" + randomSuffix() }
+
+    private static func randomSuffix() -> String { UUID().uuidString.suffix(12).lowercased() }
 
     static func name(beforeStep number: Int) -> String { "step-\(number)" }
 }

@@ -41,6 +41,9 @@ public struct Expectation: Sendable, Equatable {
     /// True if the acknowledged writes have to be kept.
     package var checksWrites: Bool { conditions.contains { $0 is WritesExpectation } }
 
+    /// True if a condition has a command of its own.
+    var sendsRequests: Bool { conditions.contains { $0 is any ProbeCondition } }
+
     /// True if the step asks for the status with which shells report a missing program.
     package var expectsMissingProgram: Bool { conditions.contains { $0 as? ExitExpectation == .status(127) } }
 

@@ -73,7 +73,9 @@ struct StepReader {
             checkReferences(content, value)
             let word = VariableText.escaped(ShellWord.quote(String(path.trimmingPrefix("~/"))))
             let action = Step.Action.run("mkdir -p -- \"$(dirname -- \(word))\" && cat >\(word)", on: .machine(machine))
-            return (path, Step(name: "\(step.name): write \(path)", line: value.mark?.line ?? 0, action: action, input: content))
+            var writing = Step(name: "\(step.name): write \(path)", line: value.mark?.line ?? 0, action: action, input: content)
+            writing.writtenFile = path
+            return (path, writing)
         }
     }
 

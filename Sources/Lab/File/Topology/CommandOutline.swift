@@ -8,6 +8,12 @@ package struct CommandOutline {
 
     /// The objects of `docker` that are the same on all managers.
     static let swarmObjects: Set<Substring> = ["config", "node", "secret", "service", "stack"]
+    private static let addingCommands = [
+        "cat", "echo", "printf", "docker config create", "docker secret create", "docker network create", "docker volume create",
+        "docker service create", "docker stack deploy", "docker node update", "docker pull", "docker build",
+        "docker compose build",
+        "lab load", "lab deploy", "lab wait",
+    ]
     /// Commands that begin with one of these are parts of a loop or a condition, and are left out.
     private static let keywords: Set<Substring> = ["for", "while", "until", "do", "done", "if", "then", "else", "fi"]
 
@@ -54,6 +60,18 @@ package struct CommandOutline {
             && commands.flatMap { $0.split(separator: "|") }.allSatisfy { words in
                 [":", "cat", "echo", "grep", "printf", "sed"].contains(words.first)
                     || Self.isDocker(words, for: Self.swarmObjects.union(["network"]))
+            }
+    }
+
+    /// True if it only creates objects of the swarm and files in the working directory, labels nodes, and provides images.
+    var onlyAddsObjects: Bool {
+        !hasLoopOrCondition
+            && commands.flatMap { $0.split(separator: "|") }.allSatisfy { words in
+                let text = words.joined(separator: " ") + " "
+                // Other folders may be in memory.
+                let writesElsewhere = text.contains(#/>(?![> ]*(/dev/null |['"]?\w))/#)
+                let hasSideEffect = writesElsewhere || ["$(", "`", "<(", "&", ".."].contains(where: text.contains)
+                return !hasSideEffect && Self.addingCommands.contains { text.hasPrefix($0 + " ") }
             }
     }
 

@@ -55,6 +55,8 @@ public struct Step: Sendable, Equatable {
     public var exercise: Exercise?
     /// True for a script of `lab run --each`.
     public var isScript = false
+    /// The path in `files` that the step writes.
+    var writtenFile: String?
     /// True if the step only proves something for `lab run`. Lessons leave it out.
     public var isProof = false
     /// The number of the puzzle that this step breaks, examines or repairs, starting at 0.

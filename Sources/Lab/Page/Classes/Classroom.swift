@@ -11,8 +11,8 @@ public actor Classroom {
     public struct Host: Sendable {
         /// Finds the lab of a student, or that of an exam's section, and the machines of an instance.
         public var open: @Sendable (ClassRoster, _ instance: String, _ section: Int) async throws -> Workspace
-        /// Takes all labs of an instance down.
-        public var remove: @Sendable (_ instance: String) async throws -> Void
+        /// Takes all labs of an instance down. Only those that no student has opened may stay in the cache.
+        public var remove: @Sendable (_ instance: String, _ wasUsed: Bool) async throws -> Void
         /// Issues a certificate for names of this host, and returns PEM files in a folder.
         public var certify: @Sendable (_ folder: URL, _ names: [String]) async throws -> (certificate: URL, key: URL)
         /// Receives messages for the log.
@@ -20,7 +20,7 @@ public actor Classroom {
 
         public init(
             open: @escaping @Sendable (ClassRoster, String, Int) async throws -> Workspace,
-            remove: @escaping @Sendable (String) async throws -> Void,
+            remove: @escaping @Sendable (String, Bool) async throws -> Void,
             certify: @escaping @Sendable (URL, [String]) async throws -> (certificate: URL, key: URL),
             log: @escaping @Sendable (String) -> Void
         ) {
@@ -179,7 +179,7 @@ public actor Classroom {
         let instance = roster.instance(of: student)
         return try roster.exam.map { exam in
             try ExamSitting(exam, of: student, seed: roster.seed(of: instance), store: store) { [host] in
-                try await host.remove(instance)
+                try await host.remove(instance, true)
             }
         }
     }
@@ -208,7 +208,7 @@ public actor Classroom {
             await place?.task.value
             while !Task.isCancelled {
                 do {
-                    try await host.remove(instance)
+                    try await host.remove(instance, store.wasUsed(instance))
                     log("\(instance): removed")
                     return finishRemoval(of: instance)
                 } catch { log("\(instance) cannot be removed yet: \(error)") }
@@ -356,6 +356,7 @@ public actor Classroom {
         // Compares all, so that the time does not tell whose key was nearly right.
         let found = roster.students.filter { ClassKey.areEqual($0.key, entry.key) }
         if let student = found.first, let place = places[roster.instance(of: student)] {
+            do { try store.noteUse(of: roster.instance(of: student)) } catch { log("\(error)") }
             return .visit(await place.seat.visit(as: .student, id))
         }
         return roster.elsewhere[ClassKey.digest(entry.key)].map { .elsewhere($0) }

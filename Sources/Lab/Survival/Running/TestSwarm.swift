@@ -30,7 +30,11 @@ actor TestSwarm: TrialSwarm {
     private var preparedFormer: Stack?
     private var condition = Condition.missing
 
-    private static let checkpoint = "empty"
+    private var history: LabHistory {
+        var history = LabHistory(lab.quiet, for: .tests)
+        history.timeout = options.timeout
+        return history
+    }
 
     var productionAdvice: String? { prepared?.productionAdvice }
 
@@ -50,13 +54,7 @@ actor TestSwarm: TrialSwarm {
     func create() async throws -> Stack {
         // Only the first time has news for the user.
         let lab = prepared == nil ? lab : lab.quiet
-        if try lab.store.load(lab.name) != nil {
-            for checkpoint in try LabCheckpoints(lab).all() {
-                try await LabCheckpoints(lab).remove(checkpoint.name)
-            }
-            try await removeMachines()
-            try await FaultList(lab).heal()
-        }
+        if try lab.store.load(lab.name) != nil { try await history.removeMachines() }
         _ = try await LabStart(lab, options: options).run()
         let stack =
             if let prepared { prepared } else {
@@ -73,7 +71,7 @@ actor TestSwarm: TrialSwarm {
             try await onAllNodes("docker pull --quiet -- \(ShellWord.quote(image)) || :")
         }
         lab.events(.machineDone("images", "pulled \(images.count.counted("image"))"))
-        if !lab.topology.isLight { try await LabCheckpoints(lab.quiet).create(Self.checkpoint, whenIdle: true) }
+        if history.keepsProcesses { try await history.save(at: .start) }
         condition = .new
         return stack
     }
@@ -118,15 +116,15 @@ actor TestSwarm: TrialSwarm {
         }
     }
 
-    /// Returns the machines to an empty swarm. Virtual machines rewind. Light ones cannot save their memory, and are cleared instead.
+    /// Returns the machines to an empty swarm. Virtual machines rewind. Light ones are cleared, which is faster than a restart.
     ///
     /// - Parameter needsLeader: true if it matters which manager leads.
     private func reset(needsLeader: Bool) async throws -> Stack {
         guard let prepared, condition != .missing else { return try await create() }
         guard condition != .new else { return prepared }
         let lab = lab.quiet
-        guard lab.topology.isLight else {
-            _ = try await LabCheckpoints(lab, timeout: options.timeout).rewind(to: Self.checkpoint)
+        guard !history.keepsProcesses else {
+            _ = try await history.restore(after: 0, from: LabCheckpoints(lab).all(), fallsBack: false)
             return prepared
         }
         let manager = try await lab.answeringManager(within: .seconds(60))

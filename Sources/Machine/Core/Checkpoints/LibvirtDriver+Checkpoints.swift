@@ -19,24 +19,9 @@ extension LibvirtDriver {
     func frozenLayer(
         of disk: MachineDisk, in checkpoint: DiskPool.Checkpoint, _ connection: Connection, _ pool: DiskPool
     ) throws -> String? {
+        if let merged = try mergedLayers(of: checkpoint.name)[disk.target] { return merged }
         if checkpoint.kind == .off { return try pool.checkpoint(checkpoint.name, of: disk.name)?.volume.backingPath }
         return DomainXML.diskPath(in: try checkpoint.xml(connection), target: disk.target)
-    }
-
-    /// The most layers of a disk. libvirt starts no machine with more than 200, including the template and the guest image.
-    private static let maxLayers = 190
-
-    /// - Throws: `MachineError.failed` if the disk cannot take the layer of another checkpoint.
-    func checkDepth(_ connection: Connection) throws {
-        let pool = try DiskPool.ensure(connection)
-        let layers = try pool.layers(of: diskName)
-        guard layers.count >= Self.maxLayers else { return }
-        let below = Dictionary(try layers.map { (try $0.path, try $0.backingPath) }) { first, _ in first }
-        let chain = sequence(first: try currentLayer(of: disks[0], connection, pool) ?? "") { below[$0] ?? nil }
-        guard Array(chain.prefix(Self.maxLayers)).count == Self.maxLayers else { return }
-        throw MachineError.failed(
-            "the disk of \"\(name)\" has \(Self.maxLayers) layers, one for each checkpoint that led here, and libvirt supports no more: "
-                + "rewind to an early checkpoint, or create the machine again")
     }
 
     @discardableResult
@@ -66,7 +51,10 @@ extension LibvirtDriver {
     }
 
     /// Saves the memory to disk and stops the machine. Its next start continues from there.
-    func suspend(_ connection: Connection) throws { try domain(connection)?.managedSave(running: true) }
+    func suspend(_ connection: Connection) throws {
+        try awaitMerge(connection)
+        try domain(connection)?.managedSave(running: true)
+    }
 
     /// Restores a suspended machine, paused. A machine that is already active stays as it is.
     func wakePaused(_ connection: Connection) throws {
@@ -111,7 +99,7 @@ extension LibvirtDriver {
             file, as: DiskPool.checkpointName(checkpoint, .changes, of: diskName), mode: "0600")
     }
 
-    /// Adds a new layer to each disk of a paused machine.
+    /// Adds a new layer to each disk of an active machine.
     ///
     /// - Parameter checkpoint: also lets libvirt save the whole memory, as this checkpoint.
     func snapshot(as checkpoint: String? = nil, _ connection: Connection) throws {
@@ -190,8 +178,10 @@ extension LibvirtDriver {
 
     /// Removes the machine's part of a checkpoint, if it exists.
     func removeCheckpoint(_ checkpoint: String, _ connection: Connection) throws {
+        try awaitMerge(connection)
         guard let pool = try DiskPool.find(connection) else { return }
         for disk in disks { try pool.checkpoint(checkpoint, of: disk.name)?.volume.delete() }
+        try? FileManager.default.removeItem(at: mergedLayersFile(of: checkpoint))
         try? FileManager.default.removeItem(at: memoryFile(of: checkpoint))
         try? FileManager.default.removeItem(at: Self.savedFiles(of: checkpoint, in: store.folder(of: name)))
         // The process that created the checkpoint may have been killed.
@@ -226,7 +216,7 @@ extension LibvirtDriver {
         try? await GuestRefresh(shell: AgentShell(domain: domain), timeout: .seconds(20)).prepare()
     }
 
-    private func removeUnusedLayers(_ connection: Connection) throws {
+    func removeUnusedLayers(_ connection: Connection) throws {
         guard let pool = try DiskPool.find(connection) else { return }
         for disk in disks {
             var needed = [try currentLayer(of: disk, connection, pool)]

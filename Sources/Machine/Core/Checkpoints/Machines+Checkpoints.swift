@@ -60,7 +60,13 @@ extension Machines {
             if try DiskPool.ensure(connection, refreshed: true).checkpoint(checkpoint, of: driver.diskName) != nil {
                 throw MachineError.failed("\"\(driver.name)\" already has a checkpoint \"\(checkpoint)\"")
             }
-            try driver.checkDepth(connection)
+            // An interrupted removal of this name may have left it.
+            try? FileManager.default.removeItem(at: driver.mergedLayersFile(of: checkpoint))
+            try driver.awaitMerge(connection)
+        }
+        for driver in drivers where try await driver.host.perform(driver.hasTooManyLayers) {
+            try await driver.restoreNetwork()
+            try await driver.host.perform(driver.makeRoomForLayer)
         }
         var (running, stopped): ([LibvirtDriver], [LibvirtDriver]) = ([], [])
         for driver in drivers {
@@ -115,10 +121,15 @@ extension Machines {
         }
     }
 
-    /// Removes a checkpoint from all machines that have it.
+    /// Removes a checkpoint from all machines that have it, and merges its layers. A merge that fails only causes a warning.
     public func removeCheckpoint(_ checkpoint: String, of names: [String], log: @escaping Log) async throws {
         if let light = try lightCheckpoint(checkpoint, of: names) { return try await light.remove() }
-        try await each(drivers(names)) { try $0.removeCheckpoint(checkpoint, $1) }
+        try await each(drivers(names)) { driver, connection in
+            try driver.removeCheckpoint(checkpoint, connection)
+            do { try driver.mergeLayers(connection) } catch {
+                log(LogLine.warning("the disk of \"\(driver.name)\" keeps the layer of a removed checkpoint: \(error)"))
+            }
+        }
     }
 
     /// Ends the SSH connections that commands share.

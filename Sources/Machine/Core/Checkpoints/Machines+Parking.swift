@@ -64,7 +64,8 @@ extension Machines {
             // The checkpoints have their own copies of the files. The configuration names the disks for their removal.
             try Self.empty(folder, except: ["checkpoints", "config.json"])
             try Self.empty(
-                folder.appending(path: "checkpoints"), except: checkpoints.flatMap { ["\($0).memory", "\($0).files"] })
+                folder.appending(path: "checkpoints"),
+                except: checkpoints.flatMap { ["\($0).memory", "\($0).files", "\($0).layers"] })
             return try await host.perform { try DiskPool.ensure($0).allocation(of: driver.diskName) }
         }
         try FileManager.default.moveItem(at: attachments, to: ParkingLot.attachments(in: entry))

@@ -336,6 +336,16 @@ extension DiskPool {
             .sorted { $0.0 < $1.0 }.map(\.1)
     }
 
+    /// The path of the disk below each layer of a machine's disk, by the layer's path.
+    func backingPaths(of machine: String) throws -> [String: String?] {
+        Dictionary(uniqueKeysWithValues: try layers(of: machine).map { (try $0.path, try $0.backingPath) })
+    }
+
+    /// The bytes on disk of a volume.
+    func allocation(ofVolumeAt path: String) throws -> UInt64 {
+        try pool.volume(named: URL(filePath: path).lastPathComponent)?.info.allocation ?? 0
+    }
+
     func checkpoints(of machine: String) throws -> [Checkpoint] {
         try pool.volumes().filter { $0.name.hasPrefix(machine + Self.mark) }.compactMap(Checkpoint.init)
     }

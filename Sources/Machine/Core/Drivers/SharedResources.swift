@@ -89,7 +89,8 @@ struct SharedResources: Sendable {
                 try request.network ?? LabNetwork.name(for: request.cidr, address: request.address, in: store, connection)
             configuration.network = name
             try record(configuration)
-            let network = try LabNetwork.ensure(connection, name: name, cidr: request.cidr)
+            let network = try LabNetwork.ensure(
+                connection, name: name, cidr: request.cidr, avoiding: ParkingLot(store: store).subnetsOfOthers)
             let reservation = try network.reserve(
                 names: names.reservations(request.name), isOwn: names.owns(network: name), address: request.address,
                 avoiding: request.avoidedAddresses)

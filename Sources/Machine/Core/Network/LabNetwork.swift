@@ -30,8 +30,12 @@ struct LabNetwork: Sendable {
 
     /// Returns the network, started if necessary. Only a store's own network is created if it does not exist.
     ///
-    /// - Parameter cidr: the required subnet; nil selects 192.168.99.1/24, or the next free one.
-    static func ensure(_ connection: Connection, name: String, cidr: IPv4Subnet?) throws -> LabNetwork {
+    /// - Parameters:
+    ///   - cidr: the required subnet; nil selects 192.168.99.1/24, or the next free one.
+    ///   - avoiding: subnets that do not count as free, unless there is no other.
+    static func ensure(_ connection: Connection, name: String, cidr: IPv4Subnet?, avoiding: [IPv4Subnet] = []) throws
+        -> LabNetwork
+    {
         if let existing = try connection.network(named: name) {
             let found = try LabNetwork(existing)
             if try !existing.isActive { try found.start() }
@@ -46,7 +50,7 @@ struct LabNetwork: Sendable {
             throw MachineError.failed(
                 "there is no libvirt network \"\(name)\": \"virsh net-list --all\" lists the existing ones")
         }
-        let subnet = try cidr ?? freeSubnet(connection)
+        let subnet = try cidr ?? freeSubnet(connection, avoiding: avoiding)
         for other in try connection.networks() where try other.isActive {
             guard let taken = Self.subnet(inXML: try other.xml()), taken.overlaps(subnet) else { continue }
             throw MachineError.failed(
@@ -295,9 +299,10 @@ extension LabNetwork {
 
     /// The first /24 from 192.168.99.1 downwards that overlaps neither a host interface nor another libvirt network, and to which this
     /// host has no route.
-    static func freeSubnet(_ connection: Connection) throws -> IPv4Subnet {
-        let networks = try connection.networks().compactMap { subnet(inXML: try $0.xml()) }
-        guard let free = firstFree(besides: HostInterfaces.subnets() + networks, routes: HostInterfaces.routes()) else {
+    static func freeSubnet(_ connection: Connection, avoiding: [IPv4Subnet] = []) throws -> IPv4Subnet {
+        let taken = try HostInterfaces.subnets() + connection.networks().compactMap { subnet(inXML: try $0.xml()) }
+        let routes = HostInterfaces.routes()
+        guard let free = firstFree(besides: taken + avoiding, routes: routes) ?? firstFree(besides: taken, routes: routes) else {
             throw MachineError.failed("no free /24 in 192.168.0.0/16: choose one with --libvirt-cidr")
         }
         return free

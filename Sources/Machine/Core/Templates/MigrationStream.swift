@@ -118,14 +118,7 @@ struct MigrationStream: Sendable {
     func command(
         _ name: String, _ arguments: [String: any Sendable] = [:], files: [CInt] = []
     ) throws -> [String: Any] {
-        let request: [String: Any] = ["execute": name, "arguments": arguments]
-        let json = String(decoding: try JSONSerialization.data(withJSONObject: request), as: UTF8.self)
-        let text = files.isEmpty ? try domain.monitorCommand(json) : try domain.monitorCommand(json, files: files)
-        let answer = try JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any] ?? [:]
-        if let error = answer["error"] as? [String: Any] {
-            throw MachineError.failed("QEMU refuses \(name): \(error["desc"] as? String ?? text)")
-        }
-        return answer["return"] as? [String: Any] ?? [:]
+        try domain.command(name, arguments, files: files) as? [String: Any] ?? [:]
     }
 
     private static func pipe() throws -> (reading: CInt, writing: CInt) {

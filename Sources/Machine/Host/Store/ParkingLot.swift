@@ -55,6 +55,14 @@ public struct ParkingLot: Sendable {
     /// The complete entries, the last one that was parked first.
     public var entries: [Entry] { folders.compactMap(entry).sorted { $0.note.parked > $1.note.parked } }
 
+    /// The subnets that an instance leaves to the parked machines of other stores. The user's own store takes any, because tutorials expect
+    /// the first one.
+    package var subnetsOfOthers: [IPv4Subnet] {
+        guard store.instanceName != nil else { return [] }
+        let others = Self.all(around: store).filter { $0.store.root != store.root }
+        return others.flatMap(\.entries).compactMap { $0.machines.first?.driver.hostOnlyCIDR }.compactMap { try? IPv4Subnet($0) }
+    }
+
     /// The folders that an interruption has left. Only the holder of the exclusive ``lock`` can tell them from work in progress.
     package var remains: [URL] { folders.filter { entry(in: $0) == nil } }
 

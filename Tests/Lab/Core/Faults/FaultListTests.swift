@@ -31,6 +31,19 @@ struct FaultListTests {
         #expect(try list.all() == [])
     }
 
+    @Test func `healing visits only the machines with faults`() async throws {
+        let lab = LabFixture()
+        defer { lab.end() }
+        _ = try await lab.up(Self.file)
+        let list = FaultList(try lab.workspace(Self.file))
+        try await list.begin(Self.fault(.cut, ["a"], [.from: "b"]))
+        for expected in [["a", "b"], []] {
+            let before = lab.fleet.calls.count
+            try await list.heal()
+            #expect(lab.fleet.calls.dropFirst(before).map { String($0.prefix(1)) }.sorted() == expected)
+        }
+    }
+
     @Test func `healing one machine leaves the faults of others`() async throws {
         let lab = LabFixture()
         defer { lab.end() }

@@ -38,7 +38,7 @@ import Testing
         defer { lesson.lab.end() }
         let lab = try await lightLab(lesson, settings: "restartable: true", first: "afterRestart: {on: a, run: \(command)}")
         try await LabCheckpoints(lab).create("step-3", progress: .init(step: 2, name: "one"))
-        _ = try await LessonUndo(lab: lab).back(toStep: 3)
+        _ = try await LabHistory(lab, for: .lesson).undo(toStep: 3)
         #expect(lesson.names == (serves ? ["process"] : ["base", "one"]))
     }
 
@@ -69,7 +69,7 @@ import Testing
         try await LabCheckpoints(before).create("step-2", progress: .init(step: 1, name: "prepare"))
         let lab = try lesson.lab.workspace(LessonFixture.lesson.replacing("{role: none}", with: "{role: none}, b: {role: none}"))
         _ = try await LabUp(lab).run()
-        _ = try await LessonUndo(lab: lab).back(toStep: 2)
+        _ = try await LabHistory(lab, for: .lesson).undo(toStep: 2)
         #expect(try await lab.machines().map(\.name) == ["a"])
         #expect(lesson.lab.fleet.calls.count { $0 == "create a" } == 1)
     }
@@ -82,7 +82,7 @@ import Testing
             "name: t\nstrict: true\nmachines: {a: none}\nsteps: [{fault: {heal: a}, proof: \(isProof)}, {text: Look}]")
         _ = try await LabUp(lab).run()
         #expect(try await LabRunner(lab).run().results[0].hasFailed)
-        #expect(try await LessonUndo(lab: lab).back(toStep: 2).0.step == 1)
+        #expect(try await LabHistory(lab, for: .lesson).undo(toStep: 2).step == 1)
     }
 
     @Test func `the work of a learner who was ahead is saved, too`() async throws {

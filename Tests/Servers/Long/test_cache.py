@@ -1,5 +1,6 @@
 """Labs that resume from the cache. HITS is the number of starts in a row, and KILLS that of interruptions."""
 
+import json
 import os
 import random
 import time
@@ -47,6 +48,13 @@ def entries() -> list[str]:
     return sh("machine image ls | awk '$1 == \"lab\" { print $2 }'").split()
 
 
+def age(days: int) -> None:
+    (file,) = Path(os.environ["MACHINE_STORAGE_PATH"]).glob("parked/*/entry.json")
+    note = json.loads(file.read_text())
+    note["built"] -= days * 86400
+    file.write_text(json.dumps(note))
+
+
 def test_each_run_starts_from_the_set_up_and_an_edit_repeats_only_its_steps() -> None:
     Path("lab.yaml").write_text(LAB)
     Path("compose.yaml").write_text(STACK)
@@ -63,15 +71,15 @@ def test_each_run_starts_from_the_set_up_and_an_edit_repeats_only_its_steps() ->
         assert "from the cache, after step 3 of its set-up; it was built" in sh("lab run lab.yaml")
     assert len(entries()) == 1
 
-    # faketime waits for all processes that have its pipe, such as the registry.
-    later = "NO_FAKE_STAT=1 faketime -m --exclude-monotonic -f +6d sh -c 'exec \"$@\" 3>&- 4>&- 5>&- 6>&-' sh"
-    assert "it was built 6 days ago" in sh(f"{later} lab up lab.yaml")
-    assert abs(int(on("worker-1", "date +%s")) - time.time() - 6 * 86400) < 10
+    # The host's clock cannot move, so the machines make the jump of six days just after they have resumed.
+    age(days=6)
+    assert "it was built 6 days ago" in sh("lab up lab.yaml")
+    sh("lab exec lab.yaml -- sudo date --set=+6days")
     on("manager-1", "docker service create --quiet --mode global --name later busybox sleep 1d")
     sh("docker $(machine config worker-1) ps | grep later; lab down lab.yaml")
 
     output = sh("echo two >role/file; lab up lab.yaml")
-    assert "after step 1 of its set-up" in output and "role/ has changed" in output
+    assert "after step 1 of its set-up" in output and "role/, role/file have changed" in output, output
     assert (on("worker-1", "cat built"), on("manager-1", "cat file")) == (built, "two")
     assert abs(int(on("manager-1", "date +%s")) - time.time()) < 10
     assert on("manager-1", "ssh worker-1 hostname") == "worker-1"

@@ -13,12 +13,14 @@ struct LiveCheckpoint {
     /// Returns true if each page was sent once, or if one machine stands still already. The others would take that for its failure.
     static func shouldPause(_ phases: [MemoryCopy.Phase]) -> Bool { phases.contains(.paused) || !phases.contains(.firstRound) }
 
-    /// - Parameter resume: lets the paused machines continue. The files reach the disk meanwhile.
-    func create(resume: () async throws -> Void) async throws {
+    /// - Parameter resume: lets the machines continue, which have paused after the given instant. The files reach the disk meanwhile.
+    func create(resume: (Instant) async throws -> Void) async throws {
+        var lastRunning = Instant.now
         let copies = try await mapConcurrently(machines) { [name] machine in
             try await machine.host.perform { (machine: machine, memory: try machine.beginCopy(for: name, $0)) }
         }
         while try await !Self.shouldPause(mapConcurrently(copies) { copy in try await blocking { try copy.memory.phase() } }) {
+            lastRunning = .now
             try await Task.sleep(for: .milliseconds(40))
         }
         try Task.checkCancellation()
@@ -36,7 +38,7 @@ struct LiveCheckpoint {
                 try machine.record(name, xml: xml, connection)
             }
         }
-        try await resume()
+        try await resume(lastRunning)
         _ = try await recorded
     }
 }

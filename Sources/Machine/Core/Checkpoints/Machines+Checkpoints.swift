@@ -81,7 +81,9 @@ extension Machines {
             await prepareRefresh(running)
             try await each(stopped) { try $0.checkpointStopped(checkpoint, $1) }
             if running.allSatisfy({ TemplateBuilder.isPossible(uri: $0.host.uri) }) {
-                try await LiveCheckpoint(name: checkpoint, machines: running).create { try await resumeAll(running, log: log) }
+                try await LiveCheckpoint(name: checkpoint, machines: running).create {
+                    try await resume(running, pausedSince: $0, log: log)
+                }
             } else {
                 // QEMU on another host cannot write to a pipe of this one.
                 try await pauseAll(running)
@@ -194,6 +196,13 @@ extension Machines {
             try await driver.refreshGuest(log: log)
             try await proceed(driver)
         }
+    }
+
+    /// Resumes machines that only a checkpoint has paused. They need no new random numbers, because each rewind gives them others.
+    private func resume(_ drivers: [LibvirtDriver], pausedSince start: Instant, log: @escaping Log) async throws {
+        try await each(drivers) { try $0.resume($1) }
+        let pause = start.elapsed
+        try await mapConcurrently(drivers.filter { !$0.toleratesLag(adding: pause) }) { try await $0.refreshGuest(log: log) }
     }
 
     private func waitUntilUsable(_ driver: LibvirtDriver, awaitsEngine: Bool = true, log: @escaping Log) async throws {

@@ -91,10 +91,24 @@ extension LibvirtDriver {
         throw await failure("has not finished its boot within \(timeout.components.seconds) s")
     }
 
+    /// Has the seconds for which checkpoints have stopped the clock since it was set.
+    private var lagFile: URL { store.folder(of: name).appending(path: "clock-lag") }
+
+    /// Returns true if a cloud image's clock is less than a second late after a pause. The login that sets it takes longer than a checkpoint.
+    func toleratesLag(adding pause: Duration) -> Bool {
+        guard configuration.system != nil else { return false }
+        let earlier = (try? String(contentsOf: lagFile, encoding: .utf8)).flatMap(Double.init) ?? 0
+        let lag = earlier + pause / .seconds(1)
+        return lag < 1 && (try? Data("\(lag)".utf8).writePrivately(to: lagFile)) != nil
+    }
+
     /// Gives a resumed machine new random numbers and the time. One that refuses logins runs on without them.
     func refreshSystem(log: Log) async throws {
         var (client, random) = (ssh, SystemRandomNumberGenerator())
         client.attempts = 2
+        // The next command needs no login then.
+        client.sharesConnection = true
+        try? FileManager.default.removeItem(at: lagFile)
         let script = ShellScript(PackageResources.refresh_system_sh).text(with: [RandomSeed.make(using: &random)])
         do { try await SSHShell(client: client).check(script, doing: "setting the clock") } catch {
             try Task.checkCancellation()

@@ -62,6 +62,6 @@ def test_everything_survives_rewinds_and_restarts() -> None:
 def test_a_disk_takes_no_more_layers_than_libvirt_can_start() -> None:
     Path("lab.yaml").write_text("{name: deep, machines: {v1: none}}")
     sh("MACHINE_LIGHT=0 lab up lab.yaml; machine stop v1")
-    output = sh("for _ in $(seq 200); do lab checkpoint lab.yaml latest --replace >/dev/null; done", fails=True, timeout=1800)
+    output = sh("for n in $(seq 200); do lab checkpoint lab.yaml kept-$n >/dev/null; done", fails=True, timeout=1800)
     assert "libvirt supports no more" in output
     sh("machine start v1")

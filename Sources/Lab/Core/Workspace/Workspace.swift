@@ -13,7 +13,7 @@ public struct Workspace: Sendable {
     public var events: LabEvents
     /// True if this command creates the lab, and removes it at its end.
     public var isTemporary = false
-    /// True if this command has brought the lab up, so that nobody else has changed it.
+    /// True if this command has brought the lab up, so that the machines have only the results of its set-up and steps.
     var isNew = false
     /// True if the machines may hold the user's work, so that this command must not replace them by new ones.
     public var keepsMachines = false

@@ -36,7 +36,8 @@ struct LightMachineRestore: RestoreStrategy {
         try await keepTasks(1)
         do { try await checkpoints.create(name, progress: position) } catch {
             try await uninterrupted { try await keepTasks(Self.taskHistoryLimit) }
-            throw error
+            try Task.checkCancellation()
+            return lab.events(.note("A reset will create the machines again, because they cannot be saved: \(error)"))
         }
         try await keepTasks(Self.taskHistoryLimit)
         try lab.store.update(lab.name) { $0.checkpoints[$0.checkpoints.count - 1].mountedNodes = sample.mountedNodes }

@@ -220,25 +220,25 @@ steps:
     text:
       en: |
         # The real test
-        So far, `lab` has only read your settings. Now let it try them, on a swarm of their own. This takes a quarter of an hour:
+        So far, `lab` has only read your settings. Now let it try them, on a swarm of their own. This takes a few minutes:
 
         ```bash on=host
         cd "$(mktemp -d)" && docker-machine ssh manager-1 cat shop.yml >shop.yml && lab try shop.yml --survive --no-advice
         ```
 
-        You are done when no trial fails. On light machines, two get a `?`, because only virtual ones can lose data in a power failure.
+        You are done when no trial fails. On light machines, the blackout gets a `?`, because only virtual ones can lose data in a power failure.
         Then make it harder: add `--max-outage 10s --only update:web,release:web`.
 
         In a class, give `shop.yml` to your trainer, whose computer can run the trials.
       fr: |
         # La véritable épreuve
-        Jusqu'ici, `lab` n'a fait que lire vos réglages. Laissez-le maintenant les éprouver, sur un swarm à part. Cela prend un quart d'heure :
+        Jusqu'ici, `lab` n'a fait que lire vos réglages. Laissez-le maintenant les éprouver, sur un swarm à part. Cela prend quelques minutes :
 
         ```bash on=host
         cd "$(mktemp -d)" && docker-machine ssh manager-1 cat shop.yml >shop.yml && lab try shop.yml --survive --no-advice
         ```
 
-        Vous avez terminé quand aucune épreuve n'échoue. Sur des machines légères, deux reçoivent un `?`, car seules les machines virtuelles
+        Vous avez terminé quand aucune épreuve n'échoue. Sur des machines légères, la panne générale reçoit un `?`, car seules les machines virtuelles
         peuvent perdre des données dans une panne de courant. Corsez ensuite l'épreuve : ajoutez
         `--max-outage 10s --only update:web,release:web`.
 

@@ -45,7 +45,6 @@ def test_the_reports_of_survival_trials_have_no_secrets() -> None:
     options = "--only kill --no-advice --swarms 1 --managers 1 --max-outage 1ms --output out --junit results.xml --summary summary.md"
     sh(f"lab try --survive {options} --format json compose.yaml probes.yaml >report 2>&1", status=1)
     assert "key=${DB_PASSWORD}" in Path("report").read_text()
-    assert "$PROBE_PATH" in sh("cat out/survive-labs/kill-*.yaml")
     assert leaks("out", "report", "results.xml", "summary.md") == ""
 
 

@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from attempts import Report, lab, survive
+from attempts import Report, causes, changes, lab, survive
 
 STACKS = Path(__file__).parent / "stacks"
 ALONE = ("--managers", "1", "--swarms", "1")
@@ -29,10 +29,6 @@ def choose(stack: str, *others: str) -> None:
 
 def damages(report: Report) -> dict[str, list[str]]:
     return {trial["id"]: [f"{damage['kind']} {damage['service']}" for damage in trial["damages"]] for trial in report["trials"]}
-
-
-def changes(report: Report) -> list[str]:
-    return [f"{advice['service']} {advice['change']}" for advice in report["advice"]]
 
 
 def test_each_database_gets_writes_without_an_option_and_light_machines_do_not_judge_the_power() -> None:
@@ -107,14 +103,14 @@ def test_a_replica_set_of_mongodb_has_a_primary_and_a_replica() -> None:
 
 def test_a_volume_at_the_wrong_path_fails_all_trials_and_the_override_leaves_only_unsynced_writes() -> None:
     choose("queue")
-    report = survive(*ALONE)
+    report = survive(*ALONE, "--thorough")
     assert "mount a named volume at /data" in report["dangers"][0]["text"]
     assert "lostWrites redis" in damages(report)["update:redis"]
     assert {trial["verdict"] for trial in report["trials"]} == {"failed"}
     rest = {trial["id"]: trial["verdict"] for trial in report["trialsWithAdvice"] if trial["verdict"] != "survived"}
     assert rest == dict.fromkeys(["kill:redis", "power:manager-1", "blackout"], "failed")
     assert report["droppedAdvice"] == []
-    assert any("--appendfsync always" in note for note in report["notes"])
+    assert "--appendfsync always" in next(cause for cause in report["causes"] if cause["kind"] == "lostWrites")["suggestions"][0]
 
 
 @pytest.mark.parametrize("stack", ["overlap", "overlap-files"])
@@ -166,7 +162,6 @@ def test_an_external_secret_needs_no_option() -> None:
     choose("secret")
     report = survive(*ALONE, "--only=kill", "--probe=:8080/password")
     assert report["exitStatus"] == 0
-    assert lab("run", "survive-labs/kill-web.yaml").returncode == 1
 
 
 @pytest.mark.parametrize(("stack", "lost"), [("notes", {"db"}), ("voting", {"db", "redis"})])
@@ -174,3 +169,43 @@ def test_data_that_stay_on_their_node_are_lost_writes(stack: str, lost: set[str]
     choose(stack)
     report = survive("--only=" + ",".join(f"drain:{service}" for service in lost), "--swarms=1", "--no-advice")
     assert {found.split()[1] for trial in damages(report).values() for found in trial if found.startswith("lostWrites")} == lost
+
+
+def test_one_run_names_the_flaws_of_the_helpdesk_and_their_changes_let_it_survive() -> None:
+    choose("helpdesk")
+    report = survive()
+    assert causes(report) == [
+        "lostVolume uploads",
+        "lostWrites redis",
+        "brokenRelease db",
+        "brokenRelease redis",
+        "brokenRelease worker",
+        "dependentCheck web",
+        "killed web",
+    ]
+    cured = survive("survive.override.yaml", "helpdesk-by-hand.yaml")
+    assert (causes(cured), cured["exitStatus"]) == ([], 0)
+
+
+@pytest.mark.parametrize("stack", ["cascade", "notes", "overlap", "queue", "replica", "voting"])
+def test_the_quick_plan_names_the_causes_of_the_thorough_one(stack: str) -> None:
+    choose(stack)
+    assert causes(survive("--no-advice")) == causes(survive("--no-advice", "--thorough"))
+
+
+def test_the_writer_leaves_a_replica_of_mariadb_alone() -> None:
+    choose("replication")
+    status = "docker exec $(docker ps -qf name=replica) mariadb -h 127.0.0.1 -pexample -e 'show replica status\\G'"
+    report = survive(*ALONE, "--only=kill:replica", "--no-advice", f"--after=sleep 3; {status} | grep 'Slave_SQL_Running: Yes'")
+    assert (report["databases"], report["trials"][0]["verdict"]) == (["primary"], "survived")
+    assert report["causes"][0]["harms"][0]["text"].startswith("the server has sync_binlog=0")
+
+
+def test_the_writer_is_outside_of_the_memory_limit_and_of_the_schema_and_ends_with_its_trial() -> None:
+    choose("overlap")
+    container = "$(docker ps -qf name=db)"
+    tables = f"docker exec -e PGPASSWORD=example {container} psql -h 127.0.0.1 -U postgres -Atc '\\dt public.*'"
+    clients = f'docker exec {container} sh -c "grep -lx psql /proc/*/comm | wc -l"'
+    # Docker lists the processes of the container's cgroup. One client is the writer of this trial.
+    after = f'test -z "$({tables})" && test "$({clients})" -le 1 && ! docker top {container} | grep psql'
+    assert survive(*ALONE, "--only=kill", "--no-advice", f"--after={after}")["trials"][0]["verdict"] == "survived"

@@ -132,3 +132,38 @@ def test_the_last_line_deploys_the_same_stack_in_production(shared: Swarm) -> No
 
 def test_a_command_of_lab_ssh_reads_standard_input(shared: Swarm) -> None:
     assert sh(f"echo abc | lab ssh --instance {shared.instance} {shared.file} manager-1 -- wc -c").strip() == "4"
+
+
+def test_a_kept_swarm_gets_and_restarts_only_what_has_changed() -> None:
+    database = "{image: steady, configs: [word], deploy: {placement: {constraints: [node.labels.db == true]}}}"
+    compose = f"{{name: loop, services: {{web: {{image: edited}}, db: {database}}}, configs: {{word: {{file: word}}}}}}"
+    Path("compose.yaml").write_text(compose)
+    build("steady", "same")
+
+    def try_out(says: str, word: str) -> tuple[str, list[str]]:
+        build("edited", says)
+        Path("word").write_text(word)
+        output = sh("lab try --keep --workers 0 compose.yaml")
+        running = "docker service ps -q -f desired-state=running"
+        return output, [sh(f"lab ssh --instance try-loop loop manager-1 -- {running} loop_{name}") for name in ("web", "db")]
+
+    try:
+        _, first = try_out("first", "a")
+        output, second = try_out("second", "a")
+        assert "Reading edited" in output
+        assert "Reading steady" not in output
+        assert [old == new for old, new in zip(first, second, strict=True)] == [False, True]
+        assert try_out("second", "b")[1][1] != second[1]
+    finally:
+        sh("lab down --instance try-loop loop")
+
+
+def test_a_failed_test_first_shows_what_the_services_printed_during_it() -> None:
+    server = "echo before the test; mkdir /www; exec httpd -fvv -h /www"
+    Path("compose.yaml").write_text(f"{{name: shop, services: {{web: {{image: busybox, init: true, command: [sh, -c, '{server}']}}}}}}")
+    Path("lab.yaml").write_text("{name: noisy, managers: 1, steps: [{deploy: compose.yaml}]}")
+    request = "docker exec $(docker ps -q) wget -q 127.0.0.1/missing"
+    Path("test_web.py").write_text(f"def test_web(swarm): swarm['manager-1'].succeed('{request}')\n")
+    report = sh(f"{sys.executable} -m pytest -p pytest_swarmlab.plugin --swarmlab lab.yaml --swarmlab-spares 0 --swarmlab-steps", status=1)
+    assert report.index("output of shop_web during the call") < report.index("url:/missing") < report.index("journal of manager-1")
+    assert "before the test" not in report

@@ -27,6 +27,14 @@ def survive(*arguments: str) -> Report:
     return report
 
 
+def causes(report: Report) -> list[str]:
+    return [f"{cause['kind']} {cause['subject']}".strip() for cause in report["causes"]]
+
+
+def changes(report: Report) -> list[str]:
+    return [f"{advice['service']} {advice['change']}" for advice in report["advice"]]
+
+
 def assert_names_the_flaw(report: Report) -> None:
     """The comment `# flaw: WORDS` marks the line of the one advice that a stack needs."""
     lines = enumerate(Path("compose.yaml").read_text().splitlines(), 1)

@@ -26,5 +26,5 @@ def test_the_solutions_survive() -> None:
     report = survive("--no-advice")
     # Light machines cannot judge the writes when the node of the database loses power.
     doubtful = [(trial["id"].split(":")[0], trial["verdict"]) for trial in report["trials"] if trial["verdict"] != "survived"]
-    assert doubtful == [("power", "unknown"), ("blackout", "unknown")]
+    assert doubtful == [("blackout", "unknown")]
     assert report["exitStatus"] == 2

@@ -41,8 +41,6 @@ def test_a_directory_of_the_nodes_is_empty_before_each_trial_and_stays_on_its_no
 
     (trial,) = survive(*ALONE, "--workers=1", "--only=update", "--no-advice")["trials"]
     assert [damage["kind"] for damage in trial["damages"]] == ["lostData"]
-    done = lab("run", "survive-labs/update-web.yaml")
-    assert (done.returncode, ".marker" in done.stdout + done.stderr) == (1, True), done.stdout + done.stderr
 
 
 def test_a_writer_that_stores_nothing_is_refused_before_any_trial() -> None:

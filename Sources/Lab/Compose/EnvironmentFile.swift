@@ -44,7 +44,8 @@ package enum EnvironmentFile {
     /// Returns the value at the start of a text, and advances to its last line.
     private static func readValue(_ rest: inout Substring, _ variables: inout ComposeVariables) throws -> String {
         guard let quote = rest.first(where: { $0 != " " && $0 != "\t" }), quote == "\"" || quote == "'" else {
-            let line = rest.prefix { $0 != "\n" }
+            // As with Compose, a comment needs a value before it.
+            let line = rest.prefix { $0 != "\n" }.drop(while: \.isWhitespace)
             return try variables.replaced(in: String(line[..<(line.firstRange(of: " #")?.lowerBound ?? line.endIndex)]).trimmed)
         }
         rest = rest.drop { $0 != quote }.dropFirst()

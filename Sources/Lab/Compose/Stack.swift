@@ -100,6 +100,7 @@ public struct Stack: Sendable {
         convertNetworks()
         bindCopies()
         for kind in ["configs", "secrets"] { try attach(kind) }
+        try SwarmRules(stack: self).check()
     }
 
     /// Returns the stack file.

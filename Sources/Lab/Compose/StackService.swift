@@ -58,6 +58,11 @@ struct StackService {
         "stdin_open", "tty", "ulimits.*", "ulimits.*.*", "volumes.*.read_only", "volumes.*.volume.nocopy",
     ]
 
+    /// Keys that it only accepts with a text. Compose accepts numbers, too.
+    private static let texts = [
+        "command.*", "deploy.resources.*.cpus", "deploy.resources.*.memory", "entrypoint.*", "logging.options.*", "shm_size",
+    ]
+
     /// The places in `deploy` of keys that Compose also has outside of it.
     static let resources: [String: ArraySlice<String>] = [
         "mem_limit": ["resources", "limits", "memory"], "cpus": ["resources", "limits", "cpus"],
@@ -80,10 +85,7 @@ struct StackService {
     }
 
     private mutating func convertTypes() {
-        for pattern in ["deploy.resources.*.cpus", "deploy.resources.*.memory", "logging.options.*", "command.*", "entrypoint.*"]
-        {
-            value.update(pattern, \.asText)
-        }
+        for pattern in Self.texts { value.update(pattern, \.asText) }
         // Compose reads a mode in quotes as octal.
         for pattern in ["configs.*.mode", "secrets.*.mode"] {
             value.update(pattern) { if case .text(let mode) = $0, !mode.hasPrefix("0") { .text("0\(mode)") } else { $0 } }

@@ -12,19 +12,30 @@ package struct SurvivalRun: Sendable {
     private let files: [URL]
     private let options: SurvivalOptions
     private let layout: Layout
+    private let inspection: StackInspection
+    /// The number of trials if all services keep running.
+    private let expectedTrials: Int
     private var labs: StackLabs
 
     /// - Parameter labs: creates the swarms. Without an orchestrator, they get Docker's own wherever its published ports work.
     /// - Throws: ``LabError`` for mistakes that show without machines.
     package init(_ stack: Stack, files: [URL], options: SurvivalOptions, labs: StackLabs) throws {
-        var options = options
-        try options.complete(from: stack)
+        inspection = try StackInspection(of: stack, options: options)
+        var options = inspection.options
+        if labs.keepsSwarm {
+            // The swarm has to stay as the trial has left it.
+            options.swarms = 1
+            options.seeksAdvice = false
+        }
         (self.stack, self.files, self.options, self.labs) = (stack, files, options, labs)
+        layout = inspection.layout
         let services = ServiceOutline.all(in: stack)
-        layout = Layout(for: services, managers: options.managers, workers: options.workers)
-        _ = try TrialPlan(
-            services: services.filter { !$0.isJob && ($0.isGlobal || $0.replicas > 0) }, layout: layout, only: options.only,
-            hasFormerRelease: options.former != nil)
+        let plan = try TrialPlan(
+            services: services.filter { !$0.isJob && ($0.isGlobal || $0.replicas > 0) }, layout: layout, options: options)
+        expectedTrials = plan.trials.count * options.repetitions
+        guard !labs.keepsSwarm || expectedTrials == 1 else {
+            throw LabError("--keep leaves the swarm as one trial has left it: choose one, such as --only \(plan.trials[0].id)")
+        }
         if let wish = options.probes.first(where: { wish in wish.service != nil && !services.contains { $0.name == wish.service }
         }) {
             throw LabError(
@@ -38,12 +49,12 @@ package struct SurvivalRun: Sendable {
         self.labs.orchestrator = labs.orchestrator ?? .forTests(onLightMachines: labs.isLight)
     }
 
-    /// Does the trials, and removes all machines afterwards, also if it is cancelled.
+    /// Does the trials, and removes all machines afterwards unless the swarm is kept, also if it is cancelled.
     ///
     /// - Parameters:
     ///   - refused: gets the state of a stack that does not start, while its swarm is still up.
-    ///   - finished: gets the report before the machines go. After a cancellation, it has the trials that were complete.
-    package func run(refused: (StackStatus, Workspace) async throws -> Void, finished: (SurvivalReport) throws -> Void)
+    ///   - finished: gets the report and the first swarm before the machines go. After a cancellation, it has the trials that were complete.
+    package func run(refused: (StackStatus, Workspace) async throws -> Void, finished: (SurvivalReport, Workspace) throws -> Void)
         async throws
     {
         let start = Date()
@@ -63,8 +74,7 @@ package struct SurvivalRun: Sendable {
         if let note = labs.orchestrator?.timingNote(isFaithful: labs.isFaithful ?? true, isLight: labs.isLight) {
             labs.events(.note(note))
         }
-        for danger in Danger.all(in: stack) { labs.events(.note("Danger: \(danger.line(in: stack))")) }
-        for note in options.supply.notes + options.storage.notes { labs.events(.note(note)) }
+        for note in inspection.notes + options.supply.notes + options.storage.notes { labs.events(.note(note)) }
     }
 
     /// Builds the images once for all swarms, and removes the swarms of killed runs.
@@ -80,7 +90,7 @@ package struct SurvivalRun: Sendable {
 
     private func examine(
         on swarms: TestSwarms, since start: Date, refused: (StackStatus, Workspace) async throws -> Void,
-        finished: (SurvivalReport) throws -> Void
+        finished: (SurvivalReport, Workspace) throws -> Void
     ) async throws {
         let before = try await HostReport.ofThisComputer()
         let first = try await swarms.add()
@@ -88,42 +98,53 @@ package struct SurvivalRun: Sendable {
         let deployment = try await first.deploy(for: nil, with: StackOverride())
         guard deployment.status.isComplete else { return try await refused(deployment.status, first.lab) }
 
-        var report = try await plan(for: deployment, since: start)
+        let isEmulated = try await first.lab.isEmulated()
         let room = Self.room(
-            before: before, after: try await HostReport.ofThisComputer(), for: report.topology, survey: report.survey)
-        let count = min(options.swarms ?? room, report.plan.trials.count * options.repetitions + 2)
-        labs.events(
-            .note(
-                "\(report.plan.trials.count.counted("trial")) on \(count.counted("swarm")) of \(layout.nodes.count.counted("machine"))"
-            ))
-        let further = try await swarms.create(count - 1)
-
-        await investigate(on: [first] + further, into: &report)
-
+            before: before, after: try await HostReport.ofThisComputer(), for: first.lab.topology, services: stack.services.count,
+            isEmulated: isEmulated)
+        let queue = SwarmQueue()
+        let further = min(options.swarms ?? room, expectedTrials) - 1
+        // New machines would take the processors from emulated ones.
+        if isEmulated { await swarms.create(further, for: queue) }
+        var report = try await withThrowingDiscardingTaskGroup { group in
+            defer { group.cancelAll() }
+            if !isEmulated { group.addTask { await swarms.create(further, for: queue) } }
+            return try await investigate(deployment, on: first, beside: queue, since: start)
+        }
         report.productionAdvice = await first.productionAdvice
         report.refusals = await swarms.refusals(since: start)
         report.duration = .seconds(Date().timeIntervalSince(start))
-        try finished(report)
+        try finished(report, first.lab)
     }
 
-    /// Surveys the first deployment, and returns a report with the trials to do.
-    func plan(for deployment: Deployment, since start: Date) async throws -> SurvivalReport {
+    /// Surveys the first deployment, does the trials, and proves their advice.
+    ///
+    /// - Parameter queue: gets further swarms when they are ready.
+    func investigate(_ deployment: Deployment, on swarm: any TrialSwarm, beside queue: SwarmQueue, since start: Date) async throws
+        -> SurvivalReport
+    {
         var surveyor = Surveyor(of: deployment, services: ServiceOutline.all(in: stack), options: options)
         let survey = try await surveyor.run()
-        let plan = try TrialPlan(
-            services: survey.services, layout: layout, only: options.only, hasFormerRelease: options.former != nil)
+        let plan = try TrialPlan(services: survey.services, layout: layout, options: options)
         for probe in survey.probes { labs.events(.note("Probe of \(probe.service): \(probe.summary)")) }
+        labs.events(.note("\(plan.trials.count.counted("trial")) on swarms of \(layout.nodes.count.counted("machine"))"))
         var report = SurvivalReport(
             stack: stack, files: files, layout: layout, survey: survey, plan: plan, topology: deployment.lab.topology,
             options: options, started: start)
-        report.allowed = labs.allowed
-        return report
-    }
 
-    /// Does the trials of a report, and proves their advice.
-    func investigate(on swarms: [any TrialSwarm], into report: inout SurvivalReport) async {
-        let pool = SwarmPool(swarms, survey: report.survey, options: options, events: labs.events)
-        await Investigation(plan: report.plan, survey: report.survey, options: options, pool: pool).complete(&report)
+        // The user's commands have already run on this deployment, and may need empty volumes.
+        queue.add(
+            SwarmQueue.Seat(swarm: swarm, changes: options.commands.before == nil ? StackOverride() : nil, isUntouched: true))
+        let pool = SwarmPool(queue, stack: stack, survey: survey, options: options, events: labs.events)
+        report.results = await pool.results(of: plan.trials, repetitions: options.repetitions)
+        report.duration = .seconds(Date().timeIntervalSince(start))
+        report.timeToVerdict = report.duration
+        if options.seeksAdvice, !Task.isCancelled {
+            if !report.causes.isEmpty { labs.events(.note("\(report.conclusion). Looking for changes that help")) }
+            await Investigation(plan: plan, survey: survey, pool: pool).advise(&report)
+        }
+        report.isInterrupted = Task.isCancelled
+        return report
     }
 
     /// Returns the number of swarms that fit on this computer. More would wait for the processors, and that would count as outage.
@@ -131,15 +152,16 @@ package struct SurvivalRun: Sendable {
     /// - Parameters:
     ///   - before: this computer without a swarm.
     ///   - after: this computer with one swarm that runs the stack.
-    static func room(before: HostReport?, after: HostReport?, for topology: Topology, survey: Survey) -> Int {
+    static func room(before: HostReport?, after: HostReport?, for topology: Topology, services: Int, isEmulated: Bool) -> Int {
         guard let before, let after else { return 1 }
         let machines = topology.machines.count
         // An update that starts first runs twice as many tasks.
         let memory = max(2 * (before.freeMemory - after.freeMemory), machines * (topology.isLight ? 250 : 1024))
-        let machinesPerProcessor = survey.isEmulated ? 1 : 3
+        // A swarm mostly waits for timeouts and health checks.
+        let machinesPerProcessor = isEmulated ? 1 : topology.isLight ? 5 : 3
         // The stack and its clients need as much on a single machine as on two.
         let byProcessors =
-            after.processors * machinesPerProcessor / max(machines, survey.services.count / 2, survey.isEmulated ? 1 : 2)
+            after.processors * machinesPerProcessor / max(machines, services / 2, isEmulated ? 1 : 3)
         return max(1, min(1 + (after.freeMemory - 1024) / memory, byProcessors, 16))
     }
 }

@@ -10,14 +10,16 @@ import Testing
     }
 
     /// Returns the keys of the proved remedies for an update with 60 failed requests.
-    private func proved(failures: (ServiceOutline) -> Int) async throws -> [String]? {
+    private func proved(failures: @escaping (ServiceOutline) -> Int) async throws -> [String]? {
         let project = try Project(web: "deploy: {replicas: 2, update_config: {parallelism: 0}}")
         let symptom = try #require(symptoms(project, [TrialResult(.update, failed: 60)]).first)
-        return try await Proof.find(for: symptom) { _, changes in
+        func run(_ changes: StackOverride) -> TrialResult {
             var stack = project.stack
             stack.apply(changes)
             return TrialResult(.update, failed: failures(ServiceOutline.all(in: stack)[0]))
-        }?.remedies.map(\.key).sorted()
+        }
+        var check = OverrideCheck(baseline: [symptom.before], tolerance: .seconds(5)) { _, changes in [run(changes)] }
+        return try await check.check(Proposal.all(for: [symptom]) { run($1) }).proofs.first?.remedies.map(\.key).sorted()
     }
 
     @Test func `what does not help is not advised`() async throws {
@@ -30,43 +32,48 @@ import Testing
         #expect(keys == ["deploy.update_config.order", "healthcheck.test"])
     }
 
-    @Test(arguments: [(0, 60), (60, 60), (0, 0)])
-    func `a rollback gets the cure of its update only if that helps it, too`(withCure: Int, without: Int) async throws {
+    @Test func `the symptoms of a service share their experiments`() async throws {
         let project = try Project(web: "init: true")
+        var release = TrialResult(.release, failed: 90, damage: .down)
+        release.timeline = .withTasks([(service: "web", isBroken: true)])
         let found = Symptom.ofRollouts(
-            of: project.services[0], in: [TrialResult(.update, failed: 60)], twins: try project.plan().twins,
+            of: project.services[0], in: [TrialResult(.update, failed: 60), release], twins: try project.plan().twins,
             survey: project.survey)
-        let update = Proof(symptom: found[0], remedies: found[0].candidates.suffix(1), after: TrialResult(.update))
         var tried: [Trial.Kind] = []
-        let proof = try await update.transferred(to: found[1]) { trial, changes in
+        let proposals = try await Proposal.all(for: found) { trial, changes in
             tried.append(trial.kind)
-            return TrialResult(.rollback, failed: changes == StackOverride() ? without : withCure)
-        }
-        #expect(proof?.remedies.map(\.key) == (withCure < without ? ["deploy.rollback_config.order"] : nil))
-        #expect(tried == [.rollback, .rollback])
-    }
-
-    @Test func `a rollback does without the part of a cure that spoils it`() async throws {
-        let project = try Project(web: "init: true")
-        let found = Symptom.ofRollouts(
-            of: project.services[0], in: [TrialResult(.update, failed: 30)], twins: try project.plan().twins,
-            survey: project.survey)
-        let update = Proof(symptom: found[0], remedies: found[0].candidates, after: TrialResult(.update))
-        let proof = try await update.transferred(to: found[1]) { _, changes in
             var stack = project.stack
             stack.apply(changes)
-            let service = ServiceOutline.all(in: stack)[0]
-            let isBlocked = service.rollout("rollback_config").startsFirst
-            return TrialResult(.rollback, failed: service.has("healthcheck") ? 0 : 30, damage: isBlocked ? .down : nil)
+            return TrialResult(trial.kind, failed: ServiceOutline.all(in: stack)[0].rollout("update_config").startsFirst ? 0 : 60)
         }
-        #expect(proof?.remedies.map(\.key) == ["healthcheck.test"])
+        #expect(tried == [.update, .update])
+        #expect(proposals.map(\.symptom.trial.kind) == [.update, .rollback, .release])
+        #expect(proposals[1].remedies.map(\.key) == ["healthcheck.test", "deploy.rollback_config.order"])
+    }
+
+    @Test(arguments: [
+        ("failure_action", "release:web"), ("update_config.order", "update:web release:web"),
+        ("rollback_config.order", "release:web rollback:web"),
+        ("replicas", "update:web release:web rollback:web kill:web blackout"),
+    ])
+    func `a change is only tried where it can have an effect`(key: String, expected: String) throws {
+        let project = try Project(web: "init: true")
+        let remedies = Remedies(service: project.services[0], survey: project.survey)
+        let all = [
+            remedies.automaticRollback, remedies.startFirst("update_config"), remedies.startFirst("rollback_config"),
+            remedies.secondReplica,
+        ]
+        let remedy = try #require(all.compactMap(\.self).first { $0.key.hasSuffix(key) })
+        let trials = ["web", "db"].flatMap { name in Trial.Kind.ofServices.map { Trial(kind: $0, subject: name) } }
+        #expect(
+            (trials + [Trial(kind: .blackout, subject: "")]).filter(remedy.affects).map(\.id).joined(separator: " ") == expected)
     }
 
     @Test func `a busy computer does not prove a change by hiding that the service is down`() async throws {
         var result = TrialResult(.release, failed: 60, damage: .down)
         result.addFindings(of: TrialResult(.release, damage: .lostData))
         let symptom = try #require(symptoms(try Project(web: "init: true"), [result]).first)
-        #expect(try await Proof.find(for: symptom) { _, _ in result.onBusyComputer } == nil)
+        #expect(try await Proposal.all(for: [symptom]) { _, _ in result.onBusyComputer }.isEmpty)
     }
 
     @Test func `of two cures, the one for a key of the user is advised`() async throws {
@@ -96,12 +103,27 @@ import Testing
         }
     }
 
-    @Test func `several writers are not moved to one node`() throws {
-        let loss = [TrialResult(.power, "manager-2", damage: .lostData)]
-        #expect(symptoms(try Project(web: "volumes: [\"data:/data\"], deploy: {replicas: 2}"), loss).isEmpty)
-        let shared =
-            "services: {web: {image: a, volumes: [\"data:/a\"]}, work: {image: b, volumes: [\"data:/b\"]}}\nvolumes: {data: }"
-        #expect(symptoms(try Project(shared), loss).isEmpty)
+    @Test(arguments: [true, false]) func `the users of a volume move to one node, unless one may want it for itself`(
+        speaksHTTP: Bool
+    ) throws {
+        let project = try Project(
+            """
+            services:
+              web: {image: a, volumes: ['data:/a'], deploy: {replicas: 2}}
+              worker: {image: b, volumes: ['data:/b']}
+              www: {image: c, volumes: ['data:/c:ro']}
+            volumes: {data: }
+            """)
+        var survey = project.survey
+        survey.isWebServer["web"] = speaksHTTP
+        var loss = TrialResult(.power, "manager-2", damage: .lostData)
+        loss.damages[0].volume = "data"
+        let remedies = Symptom.ofFaults(of: project.services[0], in: [loss], survey: survey).flatMap(\.candidates)
+        var stack = project.stack
+        stack.apply(StackOverride(remedies.map(\.override)))
+        var layout = project.layout
+        layout.place(ServiceOutline.all(in: stack))
+        #expect((Set(layout.homes.values.joined()).count == 1) == speaksHTTP)
     }
 
     @Test func `mounts that are only read do not keep a service from a second replica`() throws {

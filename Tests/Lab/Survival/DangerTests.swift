@@ -5,7 +5,8 @@ import Testing
 @Suite struct DangerTests {
     @Test(arguments: [
         ("appendonly yes appendfsync everysec", "appendfsync=everysec"), ("appendonly no appendfsync always", "appendonly=no"),
-        ("fsync on synchronous_commit off", "synchronous_commit=off"), ("fsync on synchronous_commit local", nil), ("", nil),
+        ("fsync on synchronous_commit off", "synchronous_commit=off"), ("fsync on synchronous_commit local", nil),
+        ("sync_binlog 0", "sync_binlog=0"), ("sync_binlog 1", nil), ("", nil),
     ])
     func `the settings of a server show whether it syncs late`(output: String, late: String?) {
         #expect(Database.lateSync(in: output.split(separator: " ").map(String.init)) == late)
@@ -33,11 +34,32 @@ import Testing
         ),
         ("image: shop, volumes: ['data:/uploads'], \(first)", "a:deploy.update_config.order"),
         ("image: shop, volumes: ['data:/uploads'], deploy: {replicas: 2}", "a:deploy.replicas"),
+        (
+            "image: shop, volumes: ['data:/uploads'], deploy: {replicas: 2, update_config: {order: start-first}}",
+            "a:deploy.replicas"
+        ),
+        ("image: shop, volumes: ['data:/uploads'], deploy: {replicas: 2, placement: {constraints: [node.labels.a == b]}}", ""),
         ("image: shop, volumes: ['data:/uploads:ro', './html:/html'], deploy: {replicas: 2}", ""),
         ("image: shop, volumes: ['data:/uploads'], deploy: {mode: global}", ""),
     ])
     func `two writers on a volume are a danger, and fatal for a database`(service: String, expected: String) throws {
         #expect(try dangers("a: {\(service)}") == expected)
+    }
+
+    @Test func `the running server replaces the guess from the name of its image`() throws {
+        let stack = try Project(
+            """
+            services:
+              a: {image: 'postgres:15', volumes: ['a:/var/lib/postgresql']}
+              b: {image: acme/store}
+            volumes: {a: }
+            """
+        ).stack
+        let kept = Survey.Server(database: .postgres, folder: "/var/lib/postgresql/data", isInNamedMount: true)
+        let lost = Survey.Server(database: .redis, folder: "/data", isInNamedMount: false)
+        #expect(Danger.all(in: stack).map(\.service) == ["a"])
+        #expect(Danger.all(in: stack, servers: ["a": kept, "b": lost]).map(\.service) == ["b"])
+        #expect(Danger.all(in: stack, servers: ["a": Survey.Server()]).isEmpty)
     }
 
     @Test func `a volume for each replica, and a file server, have no second writer`() throws {
@@ -54,7 +76,8 @@ import Testing
         ("image: postgres:15, environment: [PGDATA=/srv/pg/15], volumes: ['data:/srv/pg']", false),
         ("image: postgres, volumes: ['data:/var/lib/postgresql']", false), ("image: redis, command: --dir /srv", true),
         ("image: postgres", true), ("image: postgres:alpine, volumes: ['data:/var/lib/postgres/data']", true),
-        ("image: postgres, volumes: ['data:/var/lib/postgresql/data']", false),
+        ("image: postgres, volumes: ['data:/var/lib/postgresql/data']", true),
+        ("image: kartoza/postgis:16-3.4, volumes: ['data:/var/lib/postgresql']", false),
         ("image: postgres:18, volumes: ['data:/var/lib/postgresql/data']", true),
         ("image: postgres, volumes: ['/srv/server.crt:/var/lib/postgresql/server.crt']", true),
         ("image: postgres, volumes: ['data:/var/lib/postgresql/18/docker']", false),

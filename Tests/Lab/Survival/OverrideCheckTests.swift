@@ -16,14 +16,16 @@ import Testing
     private func check(kill: @escaping @Sendable (ServiceOutline) -> TrialResult) async throws -> OverrideCheck.Outcome {
         let remedies = Remedies(service: project.services[0], survey: project.survey)
         let symptom = Symptom.ofRollouts(of: project.services[0], in: baseline, twins: [], survey: project.survey)[0]
-        let proofs = [remedies.healthCheck(), remedies.startFirst("update_config")].compactMap(\.self).map {
-            Proof(symptom: symptom, remedies: [$0], after: TrialResult(.update))
+        let proposals = [remedies.healthCheck(), remedies.startFirst("update_config")].compactMap(\.self).map {
+            Proposal(symptom: symptom, remedies: [$0])
         }
-        return try await OverrideCheck(baseline: baseline, tolerance: .seconds(5)) { [stack = project.stack] trial, changes in
+        var check = OverrideCheck(baseline: baseline, tolerance: .seconds(5)) { [stack = project.stack] trials, changes in
             var stack = stack
             stack.apply(changes)
-            return trial.kind == .kill ? kill(ServiceOutline.all(in: stack)[0]) : TrialResult(.update)
-        }.check(proofs)
+            let update = TrialResult(.update, failed: changes == StackOverride() ? 60 : 0)
+            return trials.map { $0.kind == .kill ? kill(ServiceOutline.all(in: stack)[0]) : update }
+        }
+        return try await check.check(proposals)
     }
 
     private func keys(_ outcome: OverrideCheck.Outcome) -> [String] { outcome.proofs.flatMap(\.remedies).map(\.key) }
@@ -41,27 +43,34 @@ import Testing
         let outcome = try await check { $0.has("healthcheck") ? worse : TrialResult(.kill, failed: 10) }
         #expect(keys(outcome) == ["deploy.update_config.order"])
         #expect(outcome.dropped.count == 1 && outcome.dropped[0].contains("healthcheck"))
-        #expect(outcome.results.map(\.tally.failed) == [0, 10])
+        #expect(outcome.results.map(\.tally.failed) == [0])
     }
 
     @Test func `advice is not blamed for a trial that is also worse without it`() async throws {
         #expect(keys(try await check { _ in TrialResult(.kill, failed: 90) }).count == 2)
     }
 
-    @Test func `a longer outage by chance is repeated, but a rare loss of data counts`() async throws {
-        for (once, remaining) in [(TrialResult(.kill, failed: 90), 2), (TrialResult(.kill, damage: .lostWrites), 1)] {
-            let isFirst = Mutex(true)
-            let outcome = try await check { _ in
-                isFirst.withLock { exchange(&$0, with: false) } ? once : TrialResult(.kill, failed: 10)
-            }
-            #expect(keys(outcome).count == remaining)
+    @Test(arguments: [TrialResult(.kill, failed: 90), TrialResult(.kill, damage: .lostWrites)])
+    func `harm that happens only once does not decide`(once: TrialResult) async throws {
+        let isFirst = Mutex(true)
+        let outcome = try await check { _ in
+            isFirst.withLock { exchange(&$0, with: false) } ? once : TrialResult(.kill, failed: 10)
         }
+        #expect(keys(outcome).count == 2)
+    }
+
+    @Test func `a loss that the stack has in another trial is not the fault of a change`() {
+        let check = OverrideCheck(baseline: [TrialResult(.update, damage: .lostWrites), TrialResult(.kill)], tolerance: .zero) {
+            _, _ in []
+        }
+        #expect(check.harm(in: TrialResult(.kill, damage: .lostWrites)) == nil)
+        #expect(check.harm(in: TrialResult(.kill, damage: .lostData)) != nil)
     }
 
     @Test func `advice is not blamed for damage that a busy computer has hidden before`() {
         var result = TrialResult(.kill, damage: .lostData)
         result.addFindings(of: TrialResult(.kill, damage: .down))
-        let check = OverrideCheck(baseline: [result.onBusyComputer], tolerance: .zero) { _, _ in TrialResult(.kill) }
+        let check = OverrideCheck(baseline: [result.onBusyComputer], tolerance: .zero) { _, _ in [] }
         #expect(check.harm(in: result) == nil)
     }
 

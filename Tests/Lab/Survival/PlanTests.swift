@@ -7,7 +7,7 @@ import Testing
 @Suite struct PlanTests {
     @Test func `a single node is not cut off`() throws {
         let services = try Project(web: "init: true").services
-        let layout = Layout(for: services, managers: 1, workers: nil)
+        let layout = try Layout(for: services, managers: 1, workers: nil)
         #expect(try !TrialPlan(services: services, layout: layout, only: []).trials.contains { $0.kind == .cut })
         let error = #expect(throws: (any Error).self) { try TrialPlan(services: services, layout: layout, only: ["cut"]) }
         #expect(error.map { "\($0)" }?.contains("needs a second node") == true)
@@ -67,6 +67,20 @@ import Testing
         #expect(layout.nodes.map(\.name) == ["manager-1", "manager-2", "manager-3", "worker-1", "worker-2", "post-1"])
         #expect(layout.homes == ["db": ["manager-2"], "mail": ["post-1"], "web": ["worker-1", "worker-2"]])
         #expect(layout.nodes.filter { $0.labels["disk"] == "SSD" }.map(\.name) == ["manager-2"])
+    }
+
+    @Test func `the replicas that share a volume get one labelled node, unless the user states others`() throws {
+        let services = try Project(
+            web: "volumes: ['data:/data'], deploy: {replicas: 2, placement: {constraints: [node.labels.a == b]}}"
+        )
+        .services
+        func homes(_ labels: String...) throws -> [String]? {
+            try Layout(for: services, managers: nil, workers: nil, labels: labels.map(NodeLabel.init)).homes["web"]
+        }
+        #expect(try homes() == ["manager-2"])
+        #expect(try homes("manager-3:a=b", " Manager-1 : node.labels.a == b") == ["manager-3", "manager-1"])
+        #expect(try homes("manager-3:a=c") == [])
+        #expect(#expect(throws: LabError.self) { try homes("db-1:a=b") }?.description.contains("manager-3") == true)
     }
 
     @Test func `a change keeps the services where they were`() throws {

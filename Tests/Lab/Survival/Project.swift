@@ -1,5 +1,7 @@
+import DockerAPI
 import Foundation
 import LabCompose
+import LabCore
 import LabFakes
 import LabFile
 
@@ -21,7 +23,7 @@ final class Project {
         }
         stack = try Stack([folder.appending(path: "compose.yaml")], environment: [:])
         services = ServiceOutline.all(in: stack)
-        layout = Layout(for: services, managers: nil, workers: nil)
+        layout = try Layout(for: services, managers: nil, workers: nil)
     }
 
     /// A project with the one service `web`.
@@ -51,6 +53,23 @@ final class Project {
             stack: stack, files: [file], layout: layout, survey: survey ?? self.survey,
             plan: try TrialPlan(services: services, layout: layout, only: results.map(\.trial.id)),
             topology: Topology(name: "shop", machines: []), options: options, started: Date(), results: results)
+    }
+}
+
+extension Timeline {
+    /// A time line with a running task for each entry.
+    static func withTasks(_ entries: [(service: String, isBroken: Bool)]) -> Timeline {
+        let services = entries.map { SwarmService(id: $0.service, spec: ServiceSpec(name: $0.service)) }
+        let tasks = entries.enumerated().map { index, entry in
+            SwarmTask(
+                id: "\(index)", spec: TaskSpec(container: ContainerSpec(command: entry.isBroken ? ["/.lab/sleep"] : nil)),
+                serviceID: entry.service, slot: 1, nodeID: "n", status: .init(state: "running"), desiredState: "running")
+        }
+        var timeline = Timeline()
+        timeline.observe(
+            SwarmSample(nodes: [SwarmNode(id: "n", hostname: "n", role: .manager)], services: services, tasks: tasks),
+            names: Dictionary(entries.map { ($0.service, $0.service) }) { $1 }, at: 0)
+        return timeline
     }
 }
 

@@ -54,7 +54,7 @@ import Testing
 
     @Test func `a broken release that runs is no recovery`() {
         let recovery = watch(
-            [[task("new", "running", isBroken: true)]], update: "completed", .init(tasks: ["web": 1], released: "web"))
+            [[task("new", "running", isBroken: true)]], update: "completed", .init(tasks: ["web": 1], released: ["web"]))
         #expect(recovery.keepsRelease && recovery.lacking["web"]?.hasSuffix("keeps the broken release") == true)
     }
 }

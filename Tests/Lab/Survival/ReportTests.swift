@@ -16,16 +16,6 @@ import Testing
         }
     }
 
-    @Test func `the report names the safe settings of a database that loses writes in its new volume`() throws {
-        let project = try Project(web: "init: true")
-        var survey = project.survey
-        survey.stores = [.init(service: "web", fullName: "shop_web", kind: .redis, port: 6379)]
-        var report = try project.report([TrialResult(.kill, damage: .lostData)], survey: survey)
-        #expect(!report.text.contains("--appendfsync always"))
-        report.resultsWithAdvice = [TrialResult(.kill, damage: .lostWrites)]
-        #expect(report.text.contains("--appendfsync always"))
-    }
-
     @Test func `an outage only fails with a limit, and lost data always do`() throws {
         let project = try Project(web: "init: true")
         let outage = [TrialResult(.update, failed: 30)]
@@ -65,12 +55,6 @@ import Testing
         #expect(page.contains("&lt;script&gt;") && !page.contains("<script>"))
         #expect(!report.text.contains("\u{1B}") && !report.junit.contains("<script>") && !report.markdown.contains("<script>"))
         #expect(try JSONSerialization.jsonObject(with: Data(report.json().utf8)) is [String: Any])
-        let labs = try FileManager.default.contentsOfDirectory(
-            at: project.folder.appending(path: "survive-labs"), includingPropertiesForKeys: nil)
-        #expect(labs.count == report.results.count + 1)
-        for lab in labs where lab.lastPathComponent != FindingLab.placementFile {
-            #expect(try TopologyReader.read(file: lab).warnings.isEmpty)
-        }
     }
 
     @Test func `files of the user, and an override that is an input, stay as they are`() throws {
@@ -160,7 +144,7 @@ import Testing
         }
         #expect(
             try summary(TrialResult(.update, damage: .sharedVolume), TrialResult(.rollback, failed: 30))
-                == "They have a cost: the outage of rollback:web grows from 0 s to 6.0 s")
+                == "They have a cost: the outage of rollback:web grows from 0 s to 6.0 s. These still fail: update:web")
         let (short, longer) = (TrialResult(.kill, failed: 20), TrialResult(.kill, failed: 30))
         #expect(try summary(short, longer) == "None is worse than before")
         #expect(try summary(short, longer, maxOutage: .seconds(5)).hasSuffix("6.0 s, past --max-outage. These fail: kill:web"))
@@ -194,7 +178,7 @@ import Testing
     @Test func `the report says what was not tried, and why red bars are no failure`() throws {
         let project = try Project(web: "init: true")
         let report = try project.report([TrialResult(.update, failed: 90)])
-        let page = HTMLReport(report: report, style: "", overrideFile: nil, labFiles: [:]).text
+        let page = HTMLReport(report: report, style: "", overrideFile: nil).text
         for text in [report.text, report.markdown, page] {
             #expect(
                 text.contains("No node has failed") && text.contains("The longest has lasted") && text.contains("compose.yaml"))

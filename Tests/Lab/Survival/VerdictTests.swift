@@ -82,6 +82,23 @@ import Testing
         #expect(criteria.progress(of: recovery(isRunning: true), failing: [], silent: ["web"], at: 50.1) == .ended(state))
     }
 
+    @Test func `a lost node returns soon if a service is bound to it, although another one keeps starting`() throws {
+        let services = try Project("services: {db: {image: a}, web: {image: b}}").services
+        let tasks = [("db", "pending", "no suitable node"), ("web", "starting", nil)].map { service, state, error in
+            SwarmTask(
+                id: service, spec: TaskSpec(), serviceID: service, slot: 1, nodeID: nil,
+                status: .init(state: state, error: error),
+                desiredState: "running")
+        }
+        let sample = SwarmSample(
+            nodes: [], services: services.map { SwarmService(id: $0.name, spec: ServiceSpec(name: $0.fullName)) }, tasks: tasks)
+        var recovery = Recovery(.init(tasks: ["shop_db": 1, "shop_web": 1], lostNode: "n"), at: 0)
+        for second in 0...9 { recovery.observe(sample, at: Double(second)) }
+        let criteria = RecoveryCriteria(services: services, stablePeriod: 3, startTime: .seconds(5))
+        let state = StackState(missing: ["db": "has 0 of 1 tasks: no suitable node"], since: 9)
+        #expect(criteria.progress(of: recovery, failing: [], at: 9) == .ended(state))
+    }
+
     @Test func `an idle swarm that lacks a task has given up`() {
         #expect(criteria.progress(of: recovery(isRunning: false), failing: [], at: 16) == .recovering)
         let state = StackState(missing: ["web": "has 0 of 1 tasks: the swarm starts no new one"], since: 10)

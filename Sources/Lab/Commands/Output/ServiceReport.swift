@@ -33,7 +33,8 @@ extension StackStatus {
         for service in services {
             let state =
                 service.isComplete ? Colour.green(service.hasFinished ? "has finished" : "runs") : Colour.red("does not run")
-            let ports = service.ports.map { "http://\(address):\($0)" }.joined(separator: " ")
+            let ports = service.ports.map { "\(service.datagramPorts.contains($0) ? "udp" : "http")://\(address):\($0)" }.joined(
+                separator: " ")
             Terminal.write(
                 "\(service.name.printableLine) \(state) (\(service.running)/\(service.wanted))  \(ports)\n", to: stream)
             for line in [service.reason, service.earlierFailures].compactMap(\.self) + service.output.map({ "| \($0)" }) {

@@ -10,11 +10,14 @@ struct SurviveOptions: ParsableArguments {
     @Flag(help: "Also update the services and break the nodes while clients send requests, and recommend changes.")
     var survive = false
 
+    @Flag(help: "Run each trial on a deployment of its own, and all trials of each node.")
+    var thorough = false
+
     @Option(
         help: ArgumentHelp(
             """
-            Run only these trials: kinds (update, release, rollback, kill, power, drain, reboot, cut, leader, blackout, upgrade, downgrade), services, nodes, \
-            or both, such as update:web,power:db.
+            Run only these trials: kinds (update, release, rollback, kill, power, drain, reboot, cut, leader, blackout, upgrade, downgrade, registry), \
+            services, nodes, or both, such as update:web,power:db.
             """, valueName: "trials"))
     var only: [String] = []
 
@@ -95,6 +98,7 @@ struct SurviveOptions: ParsableArguments {
             ("--request-timeout", requestTimeout),
             ("--write", write), ("--read", read), ("--before", before), ("--during", during), ("--after", after),
             ("--from", from.first), ("--repeat", repetitions), ("--no-advice", noAdvice ? true : nil),
+            ("--thorough", thorough ? true : nil),
         ]
         if !survive, let (option, _) = given.first(where: { $0.1 != nil }) { throw ValidationError("\(option) needs --survive") }
         guard (1...32).contains(swarms ?? 1) else { throw ValidationError("--swarms must be between 1 and 32") }
@@ -122,6 +126,7 @@ struct SurviveOptions: ParsableArguments {
         var options = SurvivalOptions()
         (options.only, options.swarms, options.repetitions) = (only, swarms, repetitions ?? 1)
         options.seeksAdvice = !noAdvice
+        options.isThorough = thorough
         options.probes = try parsed("--probe") { try probe.map(ProbeWish.init) }
         options.headers = try parsed("--header") { try header.map(Header.init) }
         options.maxOutage = try parsed("--max-outage") { try maxOutage.map { try SurvivalOptions.time($0, mayBeZero: true) } }

@@ -21,7 +21,7 @@ struct Try: LabVerb {
     @OptionGroup var up: UpOptions
     @OptionGroup(title: "Survival") var survival: SurviveOptions
 
-    @Flag(help: "Leave the swarm up.")
+    @Flag(help: "Leave the swarm up. With --survive, it stays as the one trial of --only has left it.")
     var keep = false
 
     @Flag(name: .customLong("print"), help: "Only print the converted stack file.")
@@ -32,6 +32,11 @@ struct Try: LabVerb {
 
     @Option(help: "Number of workers. (default: 2; with --survive only if a service needs them)")
     var workers: Int?
+
+    @Option(
+        help: ArgumentHelp(
+            "Label of a node, such as worker-1:db=true. (default: those that the constraints need)", valueName: "node:key=value"))
+    var label: [String] = []
 
     @Option(help: ArgumentHelp("Time limit for the services to start, or to come back. (default: 5m)", valueName: "time"))
     var timeout: TimeArgument?
@@ -57,9 +62,14 @@ struct Try: LabVerb {
         guard (1...9).contains(managers ?? 1), (0...50).contains(workers ?? 0) else {
             throw ValidationError("A swarm of lab try has 1 to 9 managers and up to 50 workers")
         }
-        if survival.survive, keep || prints || up.keepOnFailure {
-            throw ValidationError("--survive keeps no swarm and prints no file; the lab files that it writes can keep theirs")
+        if survival.survive, prints || up.keepOnFailure {
+            throw ValidationError("--survive has neither --print nor --keep-on-failure; repeat a trial with --only TRIAL --keep")
         }
+        _ = try labels()
+    }
+
+    private func labels() throws -> [NodeLabel] {
+        do { return try label.map(NodeLabel.init) } catch { throw ValidationError("--label: \(error)") }
     }
 
     static func stack(of files: [String], name: String? = nil) throws -> Stack {
@@ -85,18 +95,29 @@ struct Try: LabVerb {
         run.allowed = try up.network.allowed ?? []
         let start = Date()
         guard !survival.survive else { return try await survive(stack, on: run, progress: progress) }
+        var settings = SurvivalOptions()
+        settings.managers = managers ?? 1
+        settings.workers = workers ?? 2
+        settings.labels = try labels()
+        let inspection = try StackInspection(of: stack, options: settings)
+        for note in inspection.notes { progress(.note(note)) }
         let status = try await run.tryOut(
-            supply(for: [stack]).applied(to: stack), from: file, managers: managers ?? 1, workers: workers ?? 2,
+            supply(for: [stack]).applied(to: stack), from: file, on: inspection.machines,
             timeout: timeout?.duration ?? .seconds(300)
         ) { status, lab in
             progress.finish()
             try await status.print(in: lab, refusalsSince: start)
-            guard !lab.isTemporary else { return }
-            Terminal.print("The swarm stays up. See it with \(lab.command("open")), and remove it with \(lab.command("down"))")
+            Self.sayIfKept(lab, to: .output)
         }
         progress.finish()
         if let advice = status.productionAdvice { Terminal.print(advice) }
         if !status.isComplete { throw ExitCode(1) }
+    }
+
+    private static func sayIfKept(_ lab: Workspace, to stream: CommandContext.Stream) {
+        guard !lab.isTemporary else { return }
+        Terminal.print(
+            "The swarm stays up. See it with \(lab.command("open")), and remove it with \(lab.command("down"))", to: stream)
     }
 
     private func supply(for stacks: [Stack]) throws -> ExternalSupply {
@@ -106,6 +127,7 @@ struct Try: LabVerb {
     private func survive(_ stack: Stack, on labs: StackLabs, progress: ProgressPrinter) async throws {
         var settings = try survival.settings()
         (settings.managers, settings.workers, settings.chosenTimeout) = (managers, workers, timeout?.duration)
+        settings.labels = try labels()
         settings.commandLine = survival.shown(Array(CommandLine.arguments.dropFirst()))
         let former = survival.from.isEmpty ? nil : try Self.stack(of: survival.from, name: stack.name).withBuildsApart
         let supply = try supply(for: [stack] + [former].compactMap(\.self))
@@ -124,14 +146,16 @@ struct Try: LabVerb {
             progress.finish()
             try await status.print(in: lab, refusalsSince: .distantPast, to: stream)
             Terminal.print("The stack does not start, so there are no trials", to: stream)
+            Self.sayIfKept(lab, to: stream)
             if let summary { try GitHubReport.append("### Stack \(GitHubReport.cell(stack.name)) does not start\n", to: summary) }
-        } finished: { report in
+        } finished: { report, lab in
             progress.finish()
             Terminal.print("\n" + report.text, to: stream)
             if survival.format == .json { Terminal.write(try report.json() + "\n", to: .output) }
             if let junit { try Data(report.junit.utf8).write(to: junit, options: .atomic) }
             if let summary { try GitHubReport.append(report.markdown, to: summary) }
             for line in try output.write(report) { Terminal.print(line, to: stream) }
+            Self.sayIfKept(lab, to: stream)
             exitStatus = report.exitStatus
             advice = report.productionAdvice
         }

@@ -11,13 +11,6 @@ package struct SwarmOutline: Sendable {
         self.machines = machines
     }
 
-    package init(name: String, managers: Int, workers: Int) {
-        func machines(_ count: Int, as role: TopologyMachine.Role) -> [TopologyMachine] {
-            (0..<count).map { TopologyMachine(name: "\(role.rawValue)-\($0 + 1)", role: role) }
-        }
-        self.init(name: name, machines: machines(managers, as: .manager) + machines(workers, as: .worker))
-    }
-
     package var topology: Topology {
         var topology = Topology(name: name, machines: machines)
         topology.isStrict = true
@@ -27,7 +20,12 @@ package struct SwarmOutline: Sendable {
     /// Returns the same as a lab file. The lab's state has it, so that later commands can open a lab that was kept.
     func source() throws -> String {
         func quoted(_ text: String) -> Node { Node(text, .implicit, .doubleQuoted) }
-        let roles = Node(machines.map { (quoted($0.name), Node($0.role.rawValue)) })
+        func settings(of machine: TopologyMachine) -> Node {
+            guard !machine.labels.isEmpty else { return Node(machine.role.rawValue) }
+            let labels = machine.labels.sorted { $0.key < $1.key }.map { (quoted($0.key), quoted($0.value)) }
+            return Node([(Node("role"), Node(machine.role.rawValue)), (Node("labels"), Node(labels))])
+        }
+        let roles = Node(machines.map { (quoted($0.name), settings(of: $0)) })
         return try Yams.serialize(node: Node([(Node("name"), quoted(name)), (Node("machines"), roles)]))
     }
 }

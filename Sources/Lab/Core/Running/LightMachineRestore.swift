@@ -29,6 +29,8 @@ struct LightMachineRestore: RestoreStrategy {
             return
         }
         guard let sample = await SwarmSample(of: lab), sample.survivesRestart else { return }
+        // A service may note in its volume that it has filled a database whose volume has no name, and which would start empty.
+        if !sample.mountedNodes.isEmpty, try await hasAnonymousVolume() { return }
         let name = Checkpoint.newRestartPointName()
         lab.events(.machine("checkpoint", "saving the machines"))
         defer { lab.events(.machineDone("checkpoint", "finished")) }
@@ -82,6 +84,14 @@ struct LightMachineRestore: RestoreStrategy {
                 return
             }
         }
+    }
+
+    private func hasAnonymousVolume() async throws -> Bool {
+        let listings = try await mapConcurrently(try await lab.machines().filter { $0.state == .running }.map(\.name)) { [lab] in
+            try await lab.fleet.run("docker volume ls --quiet", on: $0, input: nil, timeout: .seconds(60), output: { _, _ in })
+                .text
+        }
+        return listings.flatMap(\.nonEmptyLines).contains { $0.wholeMatch(of: #/[0-9a-f]{64}/#) != nil }
     }
 
     private func keepTasks(_ limit: Int) async throws {

@@ -39,11 +39,11 @@ package struct StackLabs: Sendable {
     ///
     /// - Parameter report: gets the result while the swarm is still up.
     package func tryOut(
-        _ stack: Stack, from file: URL, managers: Int, workers: Int, timeout: Duration,
+        _ stack: Stack, from file: URL, on machines: [TopologyMachine], timeout: Duration,
         report: (StackStatus, Workspace) async throws -> Void
     ) async throws -> StackStatus {
         try await removeAbandoned(stack.name)
-        let opened = try await open(SwarmOutline(name: stack.name, managers: managers, workers: workers), for: file)
+        let opened = try await open(SwarmOutline(name: stack.name, machines: machines), for: file)
         let lab = opened.lab
         let status: StackStatus
         do {
@@ -52,7 +52,12 @@ package struct StackLabs: Sendable {
             try await lab.checkFileServers(of: stack)
             let built = try await ImageBuild(events: events).run(stack)
             _ = try await LabStart(lab, options: up).run()
-            status = try await StackDeployment(lab, stack: built, timeout: timeout).run(anew: opened.wasUp)
+            status =
+                if lab.isTemporary {
+                    try await StackDeployment(lab, stack: built, timeout: timeout).run()
+                } else {
+                    try await StackRenewal(lab: lab, stack: built, timeout: timeout).run(wasUp: opened.wasUp)
+                }
             try await report(status, lab)
         } catch {
             try? await opened.close()

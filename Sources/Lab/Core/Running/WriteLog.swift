@@ -22,11 +22,11 @@ package final class WriteLog: Sendable {
     /// The message of the last write that has failed.
     package var lastFailure: String? { state.withLock { $0.lastFailure } }
 
-    /// Returns numbers that no other write has.
-    package func reserve(_ count: Int) -> Range<Int> {
+    /// Returns a number that no other write has.
+    private func nextNumber() -> Int {
         state.withLock { state in
-            state.next += count
-            return state.next - count..<state.next
+            state.next += 1
+            return state.next - 1
         }
     }
 
@@ -39,7 +39,7 @@ package final class WriteLog: Sendable {
     /// - Parameter write: stores a number.
     package func keepWriting(_ write: (Int) async throws -> CommandResult) async {
         while !Task.isCancelled {
-            let number = reserve(1).lowerBound
+            let number = nextNumber()
             var pause = Duration.milliseconds(500)
             do {
                 let result = try await write(number)

@@ -23,11 +23,13 @@ public struct ImageLoad: Sendable {
     public func load(_ image: LocalImage, for lab: String) async throws -> [LoadedImage] {
         let machines = try store.loadUp(lab).machines
         try PrivateImages(store: store.machines, owner: lab).grant(to: machines)
-        let images = try await image.withArchive(events) { try await fleet.loadImages($0, for: lab) }
+        let loaded = image.unchanged(among: store.images(of: lab))
+        let images =
+            if let loaded { [loaded] } else { try await image.withArchive(events) { try await fleet.loadImages($0, for: lab) } }
         let running = try await fleet.machines().known(among: machines).filter { $0.state == .running }
         for image in images {
             try await forEachConcurrently(running.map(\.name), limit: 8) { try await refresh(image, on: $0) }
-            events(.note("Loaded \(image.name)"))
+            events(.note(loaded == nil ? "Loaded \(image.name)" : "\(image.name) has not changed"))
         }
         return images
     }

@@ -74,6 +74,15 @@ public enum LocalImage: Sendable {
         }
     }
 
+    /// Returns the loaded image that is this very build; nil if there is none.
+    func unchanged(among images: LoadedImages) -> LoadedImage? {
+        guard case .built(let name, _, let id) = self, let loaded = images.image(named: LoadedImage.tagged(name)) else {
+            return nil
+        }
+        // Podman prints no algorithm.
+        return loaded.hasID(id) || loaded.hasID("sha256:\(id)") ? loaded : nil
+    }
+
     /// Calls `body` with an archive of the image.
     func withArchive<Result>(_ events: LabEvents, _ body: (URL) async throws -> Result) async throws -> Result {
         switch self {

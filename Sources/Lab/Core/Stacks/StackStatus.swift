@@ -14,6 +14,8 @@ public struct StackStatus: Sendable, Equatable {
         public var hasFailed = false
         /// True if only another command can help.
         var isStuck = false
+        /// True if no node can take a task, whatever other services do.
+        var isUnplaceable = false
         /// True if all tasks are there, but have not run for long enough.
         var isOnProbation = false
         /// True if all tasks have ended as they should.
@@ -25,6 +27,8 @@ public struct StackStatus: Sendable, Equatable {
         /// Describes the failed tasks of a service that runs now.
         public var earlierFailures: String?
         public var ports: [Int] = []
+        /// Those of the ports that are not published for TCP.
+        public var datagramPorts: Set<Int> = []
 
         public var isComplete: Bool { reason == nil }
     }
@@ -34,9 +38,10 @@ public struct StackStatus: Sendable, Equatable {
     public var productionAdvice: String?
 
     public var isComplete: Bool { !services.isEmpty && services.allSatisfy(\.isComplete) }
-    /// True if no service can still become complete.
+    /// True if waiting longer shows nothing new: a task has no node, or no service can still become complete.
     public var hasFailed: Bool {
-        services.contains(where: \.hasFailed) && services.allSatisfy { $0.isComplete || $0.hasFailed }
+        services.contains(where: \.isUnplaceable)
+            || services.contains(where: \.hasFailed) && services.allSatisfy { $0.isComplete || $0.hasFailed }
     }
 
     /// - Parameters:
@@ -51,6 +56,10 @@ public struct StackStatus: Sendable, Equatable {
         // Many services fail until their database is there.
         let lastStart = all.filter(\.failures.isEmpty).flatMap { $0.running + $0.finished }.map(\.time).max() ?? 0
         self.services = all.map { $0.status(failuresSince: lastStart, now: now, watched: watched) }.sorted { $0.name < $1.name }
+        guard let unplaceable = self.services.first(where: \.isUnplaceable) else { return }
+        for index in self.services.indices where self.services[index].reason?.hasPrefix("still ") == true {
+            self.services[index].reason = "it was still starting, and may need \(unplaceable.name)"
+        }
     }
 }
 
@@ -112,8 +121,15 @@ private struct ServiceTasks {
     func status(failuresSince start: Int64, now: Date, watched: (SwarmTask) -> Duration?) -> StackStatus.Service {
         let (running, finished) = (running, finished)
         var status = StackStatus.Service(
-            name: service.spec.name ?? "", running: running.count + finished.count, wanted: expected ?? replicas ?? max(nodes, 1),
-            ports: (service.endpoint?.ports ?? []).compactMap { $0.published.map(Int.init) })
+            name: service.spec.name ?? "", running: running.count + finished.count, wanted: expected ?? replicas ?? max(nodes, 1))
+        for port in service.endpoint?.ports ?? [] {
+            guard let number = port.published.map(Int.init) else { continue }
+            if !status.ports.contains(number) {
+                status.ports.append(number)
+                status.datagramPorts.insert(number)
+            }
+            if port.transport ?? "tcp" == "tcp" { status.datagramPorts.remove(number) }
+        }
         let young = running.filter { task in watched(task).map { !hasOutlivedOthers(task, watched: $0, now: now) } ?? false }
         let new = running.filter { (watched($0) ?? Self.probation) < Self.probation || young.contains($0) }
         let newest = failures.max { $0.time < $1.time }
@@ -129,7 +145,9 @@ private struct ServiceTasks {
             status.hasFinished = status.wanted > 0 && running.isEmpty
             status.earlierFailures = newest.map { "\(failures.count) of its tasks failed before, the last with: \(explain($0))" }
         } else if let waiting = current.first(where: \.isBlocked), !isCounted {
-            (status.reason, status.hasFailed) = (waiting.status.error, true)
+            (status.reason, status.hasFailed) = (explain(blocked: waiting), true)
+            // Memory and ports may become free, and a node may return.
+            status.isUnplaceable = waiting.status.error?.contains(#/insufficient|in use|not available/#) == false
         } else if tasks.isEmpty, outdated.isEmpty, replicas == nil {
             (status.reason, status.hasFailed) = ("no suitable node (none satisfies its constraints)", true)
         } else if let newest {
@@ -159,6 +177,11 @@ private struct ServiceTasks {
         case "rollback_completed" where service.previousSpec == nil: "its update was rolled back"
         default: nil
         }
+    }
+
+    private func explain(blocked task: SwarmTask) -> String? {
+        guard let error = task.status.error, error.contains("constraints not satisfied") else { return task.status.error }
+        return "\(error): it needs \((task.spec.placement?.constraints ?? []).joined(separator: " and "))"
     }
 
     private func explain(_ task: SwarmTask) -> String {

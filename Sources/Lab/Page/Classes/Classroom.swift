@@ -356,7 +356,13 @@ public actor Classroom {
         // Compares all, so that the time does not tell whose key was nearly right.
         let found = roster.students.filter { ClassKey.areEqual($0.key, entry.key) }
         if let student = found.first, let place = places[roster.instance(of: student)] {
-            do { try store.noteUse(of: roster.instance(of: student)) } catch { log("\(error)") }
+            do {
+                try store.noteUse(of: roster.instance(of: student))
+            } catch {
+                // The cache would give the machines to the next class, although this student may know their keys.
+                log("student \(student.number) is refused, because the visit cannot be recorded: \(error)")
+                return .unknownKey
+            }
             return .visit(await place.seat.visit(as: .student, id))
         }
         return roster.elsewhere[ClassKey.digest(entry.key)].map { .elsewhere($0) }

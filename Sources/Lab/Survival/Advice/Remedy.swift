@@ -15,6 +15,21 @@ struct Remedy: Sendable, Hashable {
     var nodeLabel: String?
     /// The steps that the user has to take before deploying the change.
     private(set) var precautions: [String] = []
+    /// The other services that it changes.
+    var companions: [String] = []
+
+    var services: [String] { [service] + companions }
+    /// True if it only takes effect during an update or a rollback.
+    var isAboutRollouts: Bool { key.contains("_config.") }
+
+    /// Returns true if a trial may end otherwise with this change.
+    func affects(_ trial: Trial) -> Bool {
+        guard trial.service.map(services.contains) ?? true else { return false }
+        if key.contains("restart_policy") { return trial.kind != .update && trial.kind != .rollback }
+        guard isAboutRollouts else { return true }
+        if trial.kind == .release || trial.changesRelease { return true }
+        return !key.contains("failure") && [.update, .rollback].contains(trial.kind) && change.contains("\(trial.kind)_config")
+    }
 
     /// Adds a precaution, which the override file shows above a key.
     fileprivate func needing(_ precaution: String, at key: String) -> Remedy {
@@ -204,6 +219,32 @@ struct Remedies {
         .needing(
             "first label the node that has the data: docker node update --label-add \(label)=yes NODE",
             at: "deploy.placement.constraints")
+    }
+
+    /// Keeps all tasks that are meant to share a volume on one node.
+    func commonNode(for volume: String) -> Remedy? {
+        let users = survey.services.filter { user in user.mounts.contains { $0.source == volume } }
+        let writers = users.filter { $0.writableSources.contains(volume) }
+        // Servers of other protocols than HTTP may each want the files for themselves.
+        guard let first = writers.first, writers.allSatisfy({ survey.isWebServer[$0.name] ?? true }),
+            users.allSatisfy({ !$0.isGlobal && $0.minimalNodes == 1 && $0.pins.isEmpty })
+        else { return nil }
+        let label = "data.\(first.fullName.dropLast(first.name.count))\(volume.replacing(#/[^A-Za-z0-9]+/#, with: "-"))"
+        let key = "deploy.placement.constraints"
+        let names = users.map(\.name)
+        let overrides = names.map { StackOverride(service: $0, [key: .list([.text("node.labels.\(label) == yes")])]) }
+        var remedy = Remedy(
+            service: first.name, key: "volumes", flaw: "shares \(volume) with tasks on other nodes, where it has other data",
+            change: "constraints: [node.labels.\(label) == yes], for \(names.listed)", override: StackOverride(overrides),
+            nodeLabel: label)
+        remedy.companions = names.filter { $0 != first.name }
+        return
+            remedy
+            .needing(
+                "first gather the files of \(volume) on one node, and label it: docker node update --label-add \(label)=yes NODE",
+                at: key
+            )
+            .needing("check that several tasks may use \(volume) at once", at: key)
     }
 
     var namedVolumes: Remedy? {

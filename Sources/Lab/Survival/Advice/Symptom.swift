@@ -1,6 +1,7 @@
 /// Harm to one service in one trial, with the remedies that may cure it.
 struct Symptom: Sendable {
     let service: String
+    let cause: Cause.Kind
     /// The trial that shows it.
     let trial: Trial
     /// Its result with the stack as it is.
@@ -10,12 +11,11 @@ struct Symptom: Sendable {
     let countsRequests: Bool
     /// The remedy that is most likely needed comes last.
     let candidates: [Remedy]
+    /// The candidates without which the harm is certain.
+    let evident: Set<Remedy>
 
     /// True for a rollback that has not run, because the update stands for it.
     var isTwin: Bool { trial != before.trial }
-
-    /// The number of trials that the search for a proof is likely to need.
-    var expectedAttempts: Int { (isTwin || candidates.count == 1 ? 1 : candidates.count + 1) + (countsRequests ? 1 : 0) }
 
     func damages(in result: TrialResult) -> [Damage] {
         result.damages.filter { $0.service == service && kinds.contains($0.kind) }
@@ -36,16 +36,16 @@ struct Symptom: Sendable {
 extension Symptom {
     /// Returns nil if there is no remedy.
     private init?(
-        _ service: ServiceOutline, _ result: TrialResult, as trial: Trial? = nil, _ kinds: Set<Damage.Kind>,
-        countsRequests: Bool = false,
-        _ remedies: [Remedy?]
+        _ cause: Cause.Kind, of service: ServiceOutline, _ result: TrialResult, as trial: Trial? = nil, _ kinds: Set<Damage.Kind>,
+        countsRequests: Bool = false, _ remedies: [Remedy?], evident: [Remedy?] = []
     ) {
         // A key that the user has written is a more likely cause than a default.
-        let candidates = remedies.compactMap(\.self).sorted { !service.has($0.key) && service.has($1.key) }
+        let candidates = (remedies + evident).compactMap(\.self).sorted { !service.has($0.key) && service.has($1.key) }
         guard !candidates.isEmpty else { return nil }
         self.init(
-            service: service.name, trial: trial ?? result.trial, before: result, kinds: kinds, countsRequests: countsRequests,
-            candidates: candidates)
+            service: service.name, cause: cause, trial: trial ?? result.trial, before: result, kinds: kinds,
+            countsRequests: countsRequests, candidates: candidates,
+            evident: Set(candidates.count == 1 ? candidates : evident.compactMap(\.self)))
     }
 
     /// Returns the symptoms of a service in its update, its rollback and its broken release.
@@ -53,7 +53,7 @@ extension Symptom {
         of service: ServiceOutline, in results: [TrialResult], twins: [TrialPlan.Twin], survey: Survey
     ) -> [Symptom] {
         let remedies = Remedies(service: service, survey: survey)
-        return [Trial.Kind.release, .update, .rollback].compactMap { kind in
+        return [Trial.Kind.update, .rollback, .release].compactMap { kind in
             let trial = Trial(kind: kind, subject: service.name)
             guard let result = twins.result(of: trial, in: results) else { return nil }
             let (config, spans) = (
@@ -66,15 +66,18 @@ extension Symptom {
             let isDown = result.has(.down, in: service)
             if kind == .release {
                 guard isDown || result.has(.paused, in: service) || result.tally.outage > .seconds(1) else { return nil }
-                let check = remedies.healthCheck(replaces: spans.contains { $0.isBroken && $0.started != nil })
+                let hasRun = spans.contains { $0.isBroken && $0.started != nil }
                 let blocked = spans.contains { $0.isBroken && $0.node == nil } ? remedies.stopFirst(config) : nil
                 return Symptom(
-                    service, result, [.down, .paused], countsRequests: true,
-                    order + [blocked, remedies.noToleratedFailures, remedies.automaticRollback, check])
+                    .brokenRelease, of: service, result, [.down, .paused], countsRequests: true,
+                    order + [remedies.noToleratedFailures, hasRun ? nil : remedies.healthCheck()],
+                    evident: [blocked, remedies.automaticRollback, hasRun ? remedies.healthCheck(replaces: true) : nil])
             }
-            guard !isDown else { return Symptom(service, result, as: trial, [.down], [remedies.stopFirst(config)]) }
+            guard !isDown else {
+                return Symptom(.blockedUpdate, of: service, result, as: trial, [.down], [remedies.stopFirst(config)])
+            }
             guard !result.has(.sharedVolume, in: service) else {
-                return Symptom(service, result, as: trial, [.down, .sharedVolume], [remedies.oneWriter])
+                return Symptom(.sharedVolume, of: service, result, as: trial, [.down, .sharedVolume], [remedies.oneWriter])
             }
             guard result.tally.failed >= 2 else { return nil }
             // A health check cannot shorten the gap of a single task that stops first.
@@ -85,7 +88,9 @@ extension Symptom {
             let candidates =
                 result.tally.outage > .zero
                 ? [remedies.initProcess(after: result), overlaps ? remedies.healthCheck() : nil] + order : []
-            return Symptom(service, result, as: trial, [.down], countsRequests: true, [remedies.gracePeriod] + candidates)
+            return Symptom(
+                .rolloutOutage, of: service, result, as: trial, [.down], countsRequests: true, [remedies.gracePeriod] + candidates
+            )
         }
     }
 
@@ -103,21 +108,29 @@ extension Symptom {
         let paths = (survey.data[service.name] ?? []).map(\.path)
         let sources = service.mounts.filter { $0.isWritable && ($0.isVolume || paths.contains($0.target)) }.compactMap(\.source)
         let isOnlyWriter = survey.services.allSatisfy { $0.name == service.name || $0.writableSources.isDisjoint(with: sources) }
+        let hasReaders = survey.services.contains { other in
+            other.name != service.name && other.mounts.contains { $0.isVolume && $0.source.map(sources.contains) == true }
+        }
         return [
             gap.flatMap {
                 Symptom(
-                    service, $0, [.down], countsRequests: true,
+                    .restartOutage, of: service, $0, [.down], countsRequests: true,
                     [remedies.virtualAddress, remedies.secondReplica, remedies.shortDelay])
             },
             faults.first { $0.has(.down, in: service) }.flatMap {
-                Symptom(service, $0, [.down], [remedies.unlimitedRestarts, remedies.alwaysRestart])
+                Symptom(.down, of: service, $0, [.down], [remedies.unlimitedRestarts, remedies.alwaysRestart])
             },
-            (losses.first { $0.trial.node != nil } ?? losses.first).flatMap {
-                Symptom(
-                    service, $0, [.down, .lostData], [remedies.fixedNode(isOnlyWriter: isOnlyWriter), remedies.namedVolumes])
+            (losses.first { $0.trial.node != nil } ?? losses.first).flatMap { loss in
+                let volume = loss.damages.first { $0.service == service.name && $0.kind == .lostData }?.volume
+                // A remedy for one service would part it from those that read its volume.
+                let isShared = service.replicas > 1 || !isOnlyWriter || hasReaders
+                let place = isShared ? volume.flatMap(remedies.commonNode) : nil
+                return Symptom(
+                    .lostVolume, of: service, loss, [.down, .lostData],
+                    [place ?? remedies.fixedNode(isOnlyWriter: isOnlyWriter), remedies.namedVolumes])
             },
             faults.first { $0.has(.waiting, in: service) }.flatMap {
-                Symptom(service, $0, [.down, .waiting], [remedies.anyNode])
+                Symptom(.boundToNode, of: service, $0, [.down, .waiting], [remedies.anyNode])
             },
         ].compactMap(\.self)
     }

@@ -7,6 +7,9 @@ package struct SurvivalOptions: Sendable {
     /// Nil lets the stack's constraints decide.
     package var managers: Int?
     package var workers: Int?
+    package var labels: [NodeLabel] = []
+    /// True if each trial gets a deployment of its own, and each node all its trials.
+    package var isThorough = false
     /// The values of `--only`.
     package var only: [String] = []
     package var probes: [ProbeWish] = []
@@ -43,7 +46,7 @@ package struct SurvivalOptions: Sendable {
         if !storage.remoteVolumes.isEmpty { swarms = swarms ?? 1 }
         guard let own = stack.ownSettings, own != .null else { return }
         try own.check(
-            keys: ["probes", "headers", "only", "max_outage", "request_timeout", "timeout", "accept"], of: "x-swarmlab")
+            keys: ["probes", "headers", "only", "max_outage", "request_timeout", "timeout", "labels", "accept"], of: "x-swarmlab")
         func values<Value>(_ key: String, _ parse: (String) throws -> Value) throws -> [Value] {
             try (own[key]?.items ?? []).map { item in
                 guard let text = item.string else {
@@ -54,6 +57,7 @@ package struct SurvivalOptions: Sendable {
         }
         if probes.isEmpty { probes = try values("probes", ProbeWish.init) }
         if headers.isEmpty { headers = try values("headers", Header.init) }
+        if labels.isEmpty { labels = try values("labels", NodeLabel.init) }
         if only.isEmpty { only = try values("only") { $0 } }
         maxOutage = try maxOutage ?? values("max_outage") { try Self.time($0, mayBeZero: true) }.last
         requestTimeout = try requestTimeout ?? values("request_timeout") { try Self.time($0) }.last

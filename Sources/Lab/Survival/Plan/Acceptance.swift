@@ -14,7 +14,8 @@ struct Acceptance: Sendable, Equatable {
     static let (outage, danger) = ("outage", "danger")
     /// A trial that shows too little.
     static let inconclusive = "inconclusive"
-    private static let findings = Damage.Kind.allCases.filter(\.isFatal).map(\.rawValue) + [outage, danger, inconclusive]
+    private static let findings =
+        Damage.Kind.allCases.filter { $0.isFatal || $0.isDiagnosis }.map(\.rawValue) + [outage, danger, inconclusive]
 
     /// Reads an entry of `accept`.
     init(_ value: ComposeValue, services: [String]) throws {

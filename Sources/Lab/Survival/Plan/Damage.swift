@@ -2,6 +2,14 @@
 struct Damage: Sendable, Equatable {
     /// In the order of their weight.
     enum Kind: String, Sendable, CaseIterable {
+        /// A task has not ended within its grace period.
+        case killed
+        /// A task has failed its health check while another service was away.
+        case unhealthy
+        /// A task has not started, because its node lacks the image.
+        case missingImage
+        /// The successor of a task lacks files that were in no volume.
+        case outsideData
         /// The former release serves, but the update to the broken one is not over.
         case paused
         /// The service only comes back together with its node.
@@ -21,7 +29,9 @@ struct Damage: Sendable, Equatable {
         case down
 
         /// True if the stack has not survived.
-        var isFatal: Bool { self != .paused && self != .waiting }
+        var isFatal: Bool { !isDiagnosis && self != .paused && self != .waiting }
+        /// True if it tells how a program behaves, and not how the stack has come through.
+        var isDiagnosis: Bool { [.killed, .unhealthy, .missingImage, .outsideData].contains(self) }
         /// True if a slow computer cannot be the cause.
         var isCertain: Bool { [.sharedVolume, .lostWrites, .lostData].contains(self) }
     }
@@ -30,6 +40,8 @@ struct Damage: Sendable, Equatable {
     /// Empty if the user's commands have found it.
     let service: String
     let text: String
+    /// The name of the volume, or the path of the directory, whose data are lost; nil if it has no name.
+    var volume: String?
 
     var isFatal: Bool { kind.isFatal }
 }

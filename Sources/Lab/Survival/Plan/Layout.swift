@@ -22,11 +22,15 @@ struct Layout: Sendable {
     /// The labels that keep replicated services in their homes, by the names of services.
     private var homeLabels: [String: String] = [:]
 
+    /// The labels whose nodes the user has stated. No other node gets them.
+    private var statedLabels: Set<String> = []
+
     private static let maxNamedNodes = 4
 
     /// - Parameter managers: nil for three, which outlive the loss of one.
     /// - Parameter workers: nil for two if a service needs a worker, and else none.
-    init(for services: [ServiceOutline], managers: Int?, workers: Int?) {
+    /// - Throws: ``LabError`` if a label is for a node that the swarm lacks.
+    init(for services: [ServiceOutline], managers: Int?, workers: Int?, labels: [NodeLabel] = []) throws {
         let (manager, worker) = (Node(name: "", isManager: true), Node(name: "", isManager: false))
         func admits(_ service: ServiceOutline, _ node: Node) -> Bool {
             service.constraints.filter(\.isAboutRole).allSatisfy { $0.admits(node) }
@@ -41,7 +45,35 @@ struct Layout: Sendable {
                 nodes.append(Node(name: name, isManager: !admits(service, worker)))
             }
         }
+        for label in labels {
+            guard let index = nodes.firstIndex(where: { $0.name == label.node }) else {
+                throw LabError(
+                    "the label \(label.key) is for \(label.node.quoted()), but the swarm has \(nodes.map(\.name).listed): "
+                        + "name one of these, or add nodes with --managers or --workers")
+            }
+            nodes[index].labels[label.key] = label.value
+            statedLabels.insert(label.key)
+        }
         place(services)
+    }
+
+    /// The machines of the swarm.
+    var machines: [TopologyMachine] {
+        nodes.map { node in
+            var machine = TopologyMachine(name: node.name, role: node.isManager ? .manager : .worker)
+            machine.labels = node.labels
+            return machine
+        }
+    }
+
+    /// A sentence for each node with labels that the user has not stated.
+    var notes: [String] {
+        nodes.compactMap { node in
+            let invented = node.labels.filter { !statedLabels.contains($0.key) }.map { "\($0)=\($1)" }.sorted()
+            guard !invented.isEmpty else { return nil }
+            return
+                "\(node.name) got \(invented.joined(separator: ", ")), for the constraints of the stack; --label states your own"
+        }
     }
 
     var leader: String { nodes[0].name }
@@ -69,22 +101,23 @@ struct Layout: Sendable {
         (nodes.dropFirst() + nodes.prefix(1)).sorted { services(on: $0.name).count < services(on: $1.name).count }
     }
 
-    /// Sets the labels that a service asks for: on a node for each replica if it keeps data, and otherwise on all that can have them.
+    /// Sets the labels that a service asks for: on as few nodes as possible if it keeps data, and otherwise on all that can have them.
     private mutating func label(for service: ServiceOutline, beside others: [Constraint]) {
-        let wanted = service.constraints.filter { $0.isEqual && $0.label != nil }
+        let wanted = service.constraints.filter { $0.isEqual && $0.label.map(statedLabels.contains) == false }
         guard !wanted.isEmpty, !nodes.contains(where: { node in service.constraints.allSatisfy { $0.admits(node) } }) else {
             return
         }
         let old = homes[service.name, default: []]
         let free = (byLoad.filter { old.contains($0.name) } + byLoad.filter { !old.contains($0.name) }).filter { node in
-            service.constraints.allSatisfy { $0.admits(node) || $0.isEqual && $0.label.map { node.labels[$0] == nil } == true }
+            service.constraints.allSatisfy { $0.admits(node) || wanted.contains($0) && node.labels[$0.label ?? ""] == nil }
         }
         // Another service may need a node with another value of the same label.
         let isContested = others.contains { other in
             other.isEqual && wanted.contains { $0.key == other.key && $0.value != other.value }
         }
         let isForAll = service.writablePaths.isEmpty && old.isEmpty && !isContested
-        let chosen = free.prefix(isForAll ? free.count : max(1, service.replicas)).map(\.name)
+        let count = isForAll ? free.count : service.writablePaths.isEmpty ? max(1, service.replicas) : service.minimalNodes
+        let chosen = free.prefix(count).map(\.name)
         for index in nodes.indices where chosen.contains(nodes[index].name) {
             for constraint in wanted { nodes[index].labels[constraint.label ?? ""] = constraint.value }
         }

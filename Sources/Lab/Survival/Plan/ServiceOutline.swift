@@ -29,6 +29,8 @@ struct ServiceOutline: Sendable {
     /// The name in the swarm.
     let fullName: String
     private let value: ComposeValue
+    /// The program that was seen to listen in a task; nil before a survey. It replaces the guess from the image's name.
+    var server: Survey.Server?
 
     /// Returns a setting such as `deploy.replicas`; nil if the file leaves it out.
     subscript(key: String) -> String? { value[at: key]?.string }
@@ -60,6 +62,17 @@ struct ServiceOutline: Sendable {
         return Dictionary(all.map { ($0.key, $0.value.string ?? "") }) { $1 }
     }
 
+    var networks: Set<String> { value["networks"].map { Set($0.entries.map(\.key)) } ?? ["default"] }
+
+    /// True if not each node can take a further task.
+    var isConfined: Bool { isGlobal || publishesOnHost || has("deploy.placement") || has("deploy.resources.reservations") }
+
+    /// The smallest number of nodes that can run all replicas.
+    var minimalNodes: Int {
+        let perNode = publishesOnHost ? 1 : number("deploy.placement.max_replicas_per_node") ?? 0
+        return perNode > 0 ? max(1, (replicas + perNode - 1) / perNode) : 1
+    }
+
     var publishesOnHost: Bool { (value["ports"]?.items ?? []).contains { $0["mode"]?.string == "host" } }
     var isTraefik: Bool { self["image"]?.contains(#/(^|\/)traefik([:@]|$)/#) ?? false }
     var hasTmpfs: Bool { (value["volumes"]?.items ?? []).contains { $0["type"]?.string == "tmpfs" } }
@@ -67,6 +80,12 @@ struct ServiceOutline: Sendable {
 
     /// The last part of the image's name, without the tag.
     var imageName: String { String(self["image"]?.prefix { $0 != "@" }.split(separator: "/").last?.prefix { $0 != ":" } ?? "") }
+
+    /// The part of the image's name before its last one, such as `bitnami`; `library` for an official image.
+    var publisher: String {
+        let parts = (self["image"] ?? "").prefix { $0 != "@" }.split(separator: "/").dropLast()
+        return parts.last.flatMap { $0.contains(#/[.:]/#) ? nil : String($0) } ?? "library"
+    }
 
     /// The words of `entrypoint` and `command`.
     var commandText: String {

@@ -4,7 +4,7 @@ import Processes
 struct Trial: Sendable, Hashable {
     /// The raw values are the words of `--only`.
     enum Kind: String, Sendable, CaseIterable {
-        case update, release, rollback, kill, power, drain, reboot, cut, leader, blackout, upgrade, downgrade
+        case update, release, rollback, kill, power, drain, reboot, cut, leader, blackout, upgrade, downgrade, registry
 
         static let ofServices: [Kind] = [.update, .release, .rollback, .kill]
         static let ofNodes: [Kind] = [.power, .drain, .reboot, .cut]
@@ -19,13 +19,16 @@ struct Trial: Sendable, Hashable {
     var service: String? { Kind.ofServices.contains(kind) ? subject : nil }
     var node: String? { service == nil && !subject.isEmpty ? subject : nil }
     var changesRelease: Bool { Kind.ofReleases.contains(kind) }
+    /// True if the trial takes a node's tasks away through the swarm, and leaves its machine alone.
+    var drains: Bool { kind == .drain || kind == .registry }
+    var harmsMachines: Bool { kind == .blackout || node != nil && !drains }
     var cutsPower: Bool { [.power, .leader, .blackout].contains(kind) }
 
     /// The word with which `--only` chooses this trial.
     var id: String { kind == .leader || subject.isEmpty ? kind.rawValue : "\(kind.rawValue):\(subject)" }
 
     /// Returns true if a majority of the managers stays connected during the trial.
-    func keepsQuorum(of managers: [String]) -> Bool { kind == .drain || managers.count { $0 != node } * 2 > managers.count }
+    func keepsQuorum(of managers: [String]) -> Bool { drains || managers.count { $0 != node } * 2 > managers.count }
 
     enum Availability { case active, pause, drain }
 
@@ -48,6 +51,7 @@ struct Trial: Sendable, Hashable {
         case .blackout: "all machines off and on"
         case .upgrade: "step from the former release"
         case .downgrade: "way back to the former release"
+        case .registry: "\(subject) is drained without the registry"
         }
     }
 }

@@ -17,14 +17,21 @@ struct TrialPlan: Sendable {
     /// The trials that `--only` has not chosen.
     private(set) var unchosen: [Trial] = []
 
+    /// The trials of nodes that only the thorough plan has.
+    private(set) var omitted: [Trial] = []
+
     /// More would take hours on a laptop.
     private static let maxTrials = 120
 
     /// - Parameters:
     ///   - services: those that keep running.
     ///   - words: the values of `--only`: kinds, services, nodes, or `KIND:NAME`. Empty for all trials.
+    ///   - losesNodesOnce: true for one trial of each node, unless `words` choose some.
     /// - Throws: ``LabError`` if a word chooses nothing, or if there are no trials or too many.
-    init(services: [ServiceOutline], layout: Layout, only words: [String], hasFormerRelease: Bool = false) throws {
+    init(
+        services: [ServiceOutline], layout: Layout, only words: [String], hasFormerRelease: Bool = false,
+        losesNodesOnce: Bool = false
+    ) throws {
         guard !services.isEmpty else {
             throw LabError(
                 "the stack has no service that keeps running, so there is nothing to survive; lab try alone runs its jobs")
@@ -40,6 +47,10 @@ struct TrialPlan: Sendable {
         all += [Trial(kind: .leader, subject: layout.leader), Trial(kind: .blackout, subject: "")]
 
         let words = words.flatMap { $0.split { $0 == "," || $0.isWhitespace } }.map { $0.lowercased() }
+        // Nearly each stack needs its registry, so this trial only runs on request.
+        if words.contains(where: { $0.prefix { $0 != ":" } == Trial.Kind.registry.rawValue }) {
+            all += nodes.map { Trial(kind: .registry, subject: $0.name) }
+        }
         func aliases(of trial: Trial) -> [String] {
             let own = services.filter { $0.name == trial.service }.map(\.fullName) + [trial.subject]
             let hosted = trial.node.flatMap { tenants[$0] } ?? []
@@ -71,12 +82,15 @@ struct TrialPlan: Sendable {
             }
             guard let node = layout.nodes.first(where: { $0.name == trial.node }) else { return [trial.id] }
             // A drained manager keeps its part in the quorum.
-            let rank = trial.kind == .drain ? "" : node.name == layout.leader ? "leader" : node.role
+            let rank = trial.drains ? "" : node.name == layout.leader ? "leader" : node.role
             return [(trial.kind == .leader ? .power : trial.kind).rawValue, rank] + tenants[node.name, default: []]
         }
         var seen: [[String]: Trial] = [:]
         unchosen = all.filter { !words.isEmpty && !aliases(of: $0).contains(where: words.contains) }
-        for trial in all where !unchosen.contains(trial) {
+        if words.isEmpty, losesNodesOnce {
+            omitted = all.filter { !Self.isInQuickPlan($0, leader: layout.leader, tenants: tenants) }
+        }
+        for trial in all where !unchosen.contains(trial) && !omitted.contains(trial) {
             if let same = seen[essence(of: trial)] {
                 twins.append(Twin(trial: trial, same: same))
             } else {
@@ -89,5 +103,20 @@ struct TrialPlan: Sendable {
                 "\(services.count) services need \(trials.count) trials, and the limit is \(Self.maxTrials): choose some with --only, "
                     + "such as --only \(services[0].name) or --only power,blackout")
         }
+    }
+
+    init(services: [ServiceOutline], layout: Layout, options: SurvivalOptions) throws {
+        // Any loss of a node may have the longest outage.
+        try self.init(
+            services: services, layout: layout, only: options.only, hasFormerRelease: options.former != nil,
+            losesNodesOnce: !options.isThorough && options.maxOutage == nil)
+    }
+
+    /// Each service meets a reboot, in which its tasks move or wait, and a power failure in the blackout. The leader loses power if its
+    /// services have their reboot elsewhere.
+    private static func isInQuickPlan(_ trial: Trial, leader: String, tenants: [String: [String]]) -> Bool {
+        guard let node = trial.node else { return true }
+        let elsewhere = Set(tenants.filter { $0.key != leader }.values.joined())
+        return node == leader && elsewhere.isSuperset(of: tenants[leader, default: []]) ? trial.cutsPower : trial.kind == .reboot
     }
 }

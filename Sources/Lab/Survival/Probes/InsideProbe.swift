@@ -17,6 +17,7 @@ struct InsideProbe: Sendable {
         var image: String?
         var exposed: [Int] = []
         var hasUDPPort = false
+        var hasHealthCheck = false
         /// In the order of their ports.
         var listeners: [Listener] = []
 
@@ -36,6 +37,7 @@ struct InsideProbe: Sendable {
                 }
             }
             hasUDPPort = lines.contains("udp")
+            hasHealthCheck = lines.contains("checked")
             listeners.sort { $0.port < $1.port }
         }
     }

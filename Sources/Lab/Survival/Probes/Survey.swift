@@ -21,6 +21,16 @@ struct Survey: Sendable {
         var lateSync: String?
     }
 
+    /// The program that listens in a task.
+    struct Server: Sendable, Equatable {
+        /// Nil for any other program.
+        var database: Database?
+        /// The folder with a database's data; nil if the server does not show it.
+        var folder: String?
+        /// True if that folder outlives the task; nil without a folder.
+        var isInNamedMount: Bool?
+    }
+
     /// The services that keep running.
     var services: [ServiceOutline]
     var probes: [Probe] = []
@@ -29,6 +39,8 @@ struct Survey: Sendable {
     var insidePorts: [String: Int] = [:]
     /// For the services that listen inside their networks, true if all their ports speak HTTP.
     var isWebServer: [String: Bool] = [:]
+    /// By the names of services.
+    var servers: [String: Server] = [:]
     var stores: [Store] = []
     /// The reasons why databases take no writes, by the names of services.
     var unwritable: [String: String] = [:]
@@ -40,6 +52,8 @@ struct Survey: Sendable {
     var withVolumes: Set<String> = []
     /// The services with a health check, in the file or in their image.
     var checked: Set<String> = []
+    /// The other services without which a health check fails, by the names of services.
+    var checkNeeds: [String: Set<String>] = [:]
     /// Commands that ask a service's port from within its container, by the names of services.
     var checkCommands: [String: String] = [:]
     /// The time for which the slowest server ran before it answered, at least five seconds.
@@ -58,6 +72,12 @@ struct Survey: Sendable {
 
     /// Returns true if a probe fails while the service is away.
     func isProbed(_ service: String) -> Bool { probes.contains { $0.concerns(service) } }
+
+    /// Returns the services whose absence makes a probe fail, at once or through a health check.
+    func services(behind probe: Probe) -> Set<String> {
+        let direct = probe.needs.union([probe.service])
+        return direct.union(direct.flatMap { checkNeeds[$0] ?? [] })
+    }
 
     /// Returns true if anything shows whether the service answers.
     func isAsked(_ service: String) -> Bool { isProbed(service) || insidePorts[service] != nil || store(service) != nil }

@@ -67,9 +67,9 @@ final class Traffic: Sendable {
 
     /// Sends requests until `work` has ended. Those that are still open then do not count.
     ///
-    /// - Parameter focus: the service whose probes get the full rate; nil for all.
-    func during<Result: Sendable>(focus: String? = nil, _ work: () async throws -> Result) async throws -> Result {
-        let main = probes.indices.filter { focus.map(probes[$0].concerns) ?? true }
+    /// - Parameter focus: the services whose probes get the full rate; empty for all.
+    func during<Result: Sendable>(focus: [String] = [], _ work: () async throws -> Result) async throws -> Result {
+        let main = probes.indices.filter { focus.isEmpty || focus.contains(where: probes[$0].concerns) }
         func stretch(_ count: Int) -> Int { min(5, 1 + max(0, count - 1) / Self.probesAtFullRate) }
         return try await withThrowingDiscardingTaskGroup { group in
             defer { group.cancelAll() }

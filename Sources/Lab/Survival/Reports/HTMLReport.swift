@@ -6,9 +6,8 @@ import LabFile
 struct HTMLReport {
     let report: SurvivalReport
     let style: String
-    /// The files that belong to the report, relative to the page.
+    /// Relative to the page.
     let overrideFile: String?
-    let labFiles: [Trial: String]
 
     /// Reads the style sheets that come with the programs.
     static func readStyle() throws -> String {
@@ -30,15 +29,16 @@ struct HTMLReport {
             <title>Does \(report.stack.name) survive?</title><style>\(Markup(stringLiteral: style))</style></head>
             <body class="report"><header><h1>Does \(report.stack.name) survive?</h1><p id="notice">\(report.setting)</p></header>
             <main><p class="conclusion \(state)">\(report.conclusion)</p>
-            <div class="reservations">\(list(report.objections + report.reservations))</div>
-            \(list(report.origin + report.notes))
-            <h2>Checked</h2>\(list(report.coverage))
-            \(advice)
+            <div class="reservations">\(list(report.objections))</div>
+            \(report.cards.map(card))
+            \(adviceSummary)
             <h2>Trials</h2>
             <p class="legend">\(legend)</p>
             <div class="columns"><span></span><span></span>\(headings)</div>
             \(report.results.map(trial))
             \(list(report.plan.twins.map { "Left out: \($0.trial.title), which cannot differ from \"\($0.same.title)\"" }))
+            <h2>Method</h2>\(list(report.reservations + report.origin + report.notes))
+            <h2>Checked</h2>\(list(report.coverage))
             </main></body></html>
 
             """
@@ -60,17 +60,22 @@ struct HTMLReport {
         }
     }
 
-    private var advice: Markup {
-        guard !report.proofs.isEmpty else { return "" }
-        let cards: [Markup] = report.advice.map { advice in
-            let instructions: [Markup] = advice.instructions.map { "<pre>\($0)</pre>" }
-            return """
-                <section class="advice"><h3><code>\(advice.location)</code> \(advice.headline)</h3>
-                \(instructions)\(advice.proofs.map(comparison))</section>
-                """
+    private func card(_ card: Card) -> Markup {
+        let rows: [Markup] = card.rows.map { row in
+            let lines: [Markup] =
+                row.label == "proved" ? card.proofs.map(comparison) : row.lines.map { #"<p class="\#(row.label)">\#($0)</p>"# }
+            return "<dt>\(row.label)</dt><dd>\(lines)</dd>"
         }
-        let file: Markup = overrideFile.map { #"<p class="legend">The changes are in \#(link(to: $0))</p>"# } ?? ""
-        return "<h2>Advice</h2><p>\(report.adviceSummary ?? "")</p>\(file)\(cards)"
+        return """
+            <section class="cause \(card.cause.isFatal ? "failed" : "unknown")">
+            <h3><b>\(card.mark)</b> <code>\(card.location)</code> \(card.cause.headline)</h3><dl>\(rows)</dl></section>
+            """
+    }
+
+    private var adviceSummary: Markup {
+        guard let summary = report.adviceSummary else { return "" }
+        let file: Markup = overrideFile.map { #" The changes are in <a href="./\#($0)">\#($0)</a>."# } ?? ""
+        return #"<p class="summary">\#(summary).\#(file)</p>"#
     }
 
     private func comparison(_ proof: Proof) -> Markup {
@@ -78,7 +83,7 @@ struct HTMLReport {
         let charts: [Markup] = [("Before", proof.symptom.before), ("After", proof.after)].map { title, result in
             "<h4>\(title)</h4>\(TimelineChart(result: result, probes: report.survey.probes, minimum: span).markup)"
         }
-        return "<details><summary>Tried: \(proof.comparison)</summary>\(charts)\(repetition(of: proof.symptom.trial))</details>"
+        return "<details><summary>\(proof.comparison)</summary>\(charts)</details>"
     }
 
     private func trial(_ result: TrialResult) -> Markup {
@@ -87,6 +92,7 @@ struct HTMLReport {
         let events: [Markup] = result.timeline.events.map { "<li><time>\($0.time) s</time>\($0.text)</li>" }
         let chart: Markup = result.error == nil ? TimelineChart(result: result, probes: report.survey.probes).markup : ""
         var comments = report.comments(on: result)
+        if !result.company.isEmpty { comments.append("At the same time as for \(result.company.listed)") }
         if verdict == .survived, result.tally.failed > 0 {
             let limit = report.maxOutage.map { "the outage is within \($0.brief)" } ?? "no --max-outage is set"
             comments.append(
@@ -97,14 +103,7 @@ struct HTMLReport {
             <section class="trial \(verdict.rawValue)">
             <div class="columns"><b>\(verdict.rawValue)</b><h3>\(result.trial.title)</h3>\(figures)</div>
             \(list(comments))\(chart)
-            <details><summary>Events</summary><ol>\(events)</ol></details>\(repetition(of: result.trial))</section>
+            <details><summary>Events</summary><ol>\(events)</ol></details></section>
             """
     }
-
-    private func repetition(of trial: Trial) -> Markup {
-        labFiles[trial].map { #"<p class="legend">Repeat it: <code>lab run \#(link(to: $0))</code></p>"# }
-            ?? #"<p class="legend">Repeat it with <code>--only \#(trial.id)</code></p>"#
-    }
-
-    private func link(to file: String) -> Markup { #"<a href="./\#(file)">\#(file)</a>"# }
 }

@@ -5,6 +5,7 @@ import LabFile
 extension SurvivalReport {
     /// The report as JUnit XML, with a case for each trial. One that shows too little is skipped, never passed.
     package var junit: String {
+        let cards = cards
         var cases = plan.trials.enumerated().map { index, trial in
             guard let result = results.first(where: { $0.trial == trial }) else {
                 return StepResult(number: index + 1, name: trial.title, verdict: .skipped("interrupted"))
@@ -18,12 +19,10 @@ extension SurvivalReport {
                 case .error: .error(result.error ?? "")
                 }
             let figures = zip(columns, figures(of: result)).map { "\($0): \($1)" }
-            let advice = advice.filter { $0.proofs.contains { $0.symptom.before.trial == trial } }.map {
-                "\($0.location): \($0.headline)"
-            }
+            let titles = cards.filter { $0.cause.trials.contains(trial) }.map(\.title)
             return StepResult(
                 number: index + 1, name: trial.title, verdict: outcome, duration: result.duration, tries: 1,
-                output: (figures + comments(on: result) + advice).joined(separator: "\n"))
+                output: (figures + comments(on: result) + titles).joined(separator: "\n"))
         }
         if !objections.isEmpty {
             let mismatches = objections.map { Mismatch(expected: "a sound stack before any trial", actual: $0) }
@@ -49,6 +48,16 @@ extension SurvivalReport {
                 "change": advice.remedy.change, "byHand": advice.remedy.precautions, "proofs": proofs,
             ]
         }
+        let causes: [[String: Any]] = cards.map { card in
+            let place = card.cause.advice.first?.place ?? card.cause.place
+            return [
+                "kind": card.cause.kind.rawValue, "subject": card.cause.subject, "text": card.cause.headline,
+                "fatal": card.cause.isFatal,
+                "file": place?.file.path(from: .currentDirectory()) ?? NSNull(), "line": place?.line ?? NSNull(),
+                "harms": card.cause.harms.map { ["trial": $0.trial?.id ?? NSNull(), "text": $0.text] as [String: Any] },
+                "changes": card.cause.advice.map(\.remedy.change), "suggestions": card.cause.suggestions,
+            ]
+        }
         let probes: [[String: Any]] = survey.probes.map {
             ["service": $0.service, "url": $0.url, "status": $0.status ?? NSNull(), "needs": $0.needs.sorted()]
         }
@@ -60,9 +69,11 @@ extension SurvivalReport {
         }
         let scope: [String: Any] = [
             "command": options.commandLine, "files": files.map { $0.path(from: .currentDirectory()) }, "images": survey.images,
-            "inside": survey.insidePorts, "databases": survey.stores.map(\.service), "notTried": plan.unchosen.map(\.id),
+            "inside": survey.insidePorts, "databases": survey.stores.map(\.service),
+            "notTried": (plan.unchosen + plan.omitted).map(\.id),
             "dangers": dangers, "trialsWithAdvice": resultsWithAdvice.map(object), "droppedAdvice": droppedAdvice,
-            "adviceCosts": adviceCosts, "refused": refusals.destinations,
+            "adviceCosts": adviceCosts, "refused": refusals.destinations, "causes": causes,
+            "verdictSeconds": Self.rounded(timeToVerdict),
         ]
         let report: [String: Any] = [
             "stack": stack.name, "orchestrator": topology.orchestrator.rawValue, "engine": survey.engineVersion,
@@ -106,7 +117,7 @@ extension SurvivalReport {
             "outage": result.tally.sent == 0 ? NSNull() : value(result.outage),
             "backAfter": value(result.back), "load": Self.rounded(.seconds(result.load)), "doubts": doubts(about: result),
             "writes": result.writes.mapValues { ["acknowledged": $0.acknowledged, "lost": $0.lost] },
-            "accepted": acceptances(in: result).map(\.text),
+            "beside": result.company, "accepted": acceptances(in: result).map(\.text),
             "damages": result.damages.map { ["kind": $0.kind.rawValue, "service": $0.service, "text": $0.text] },
             "events": result.timeline.events.map { ["time": Self.rounded(.seconds($0.time)), "text": $0.text] as [String: Any] },
         ]) { $1 }

@@ -5,7 +5,7 @@ import LabCompose
 import LabFile
 import MachineModel
 
-/// Writes the page, the override file and the labs of a report into a folder. It only replaces files that are as an earlier report has
+/// Writes the page and the override file of a report into a folder. It only replaces files that are as an earlier report has
 /// left them.
 package struct ReportFiles {
     /// The words in the first lines of each file by which a later run knows it. A checksum of the file follows them.
@@ -30,7 +30,7 @@ package struct ReportFiles {
     /// - Returns: sentences that name the files.
     package func write(_ report: SurvivalReport) throws -> [String] {
         let name = freeName()
-        let (page, override, labs) = ("\(name).html", "\(name).override.yaml", "\(name)-labs")
+        let (page, override) = ("\(name).html", "\(name).override.yaml")
         var lines: [String] = []
         let changes = report.advice.filter { !$0.remedy.override.removesKeys }
         if !changes.isEmpty {
@@ -48,24 +48,7 @@ package struct ReportFiles {
             }
         }
 
-        let labFolder = folder.appending(path: labs)
-        for file in contents(of: labFolder) where isReplaceable(file) { try FileManager.default.removeItem(at: file) }
-        let findings = FindingLab.all(in: report, folder: labFolder)
-        var labFiles: [Trial: String] = [:]
-        for finding in findings {
-            try FileManager.default.createDirectory(at: labFolder, withIntermediateDirectories: true)
-            labFiles[finding.trial] = "\(labs)/\(finding.name).yaml"
-            try save(try finding.text(), as: "\(labs)/\(finding.name).yaml")
-        }
-        if let first = findings.first {
-            try save(try first.placement(), as: "\(labs)/\(FindingLab.placementFile)")
-            let light = report.topology.isLight ? " --light" : ""
-            lines.append("Wrote a lab for each finding, such as: lab run\(light) \(shown("\(labs)/\(first.name).yaml"))")
-        } else {
-            rmdir(labFolder.path)
-        }
-
-        let html = HTMLReport(report: report, style: style, overrideFile: changes.isEmpty ? nil : override, labFiles: labFiles)
+        let html = HTMLReport(report: report, style: style, overrideFile: changes.isEmpty ? nil : override)
         try save(report.secrets.masking(html.text), as: page)
         return lines + ["Wrote \(shown(page)), with a time line of each trial"]
     }
@@ -96,7 +79,9 @@ package struct ReportFiles {
         return Self.comment(comments.map(report.secrets.masking)) + variables.masking(text)
     }
 
-    static func comment(_ lines: [String]) -> String { lines.map { $0.isEmpty ? "#\n" : "# \($0.printableLine)\n" }.joined() }
+    private static func comment(_ lines: [String]) -> String {
+        lines.map { $0.isEmpty ? "#\n" : "# \($0.printableLine)\n" }.joined()
+    }
 
     // MARK: Files
 
@@ -104,14 +89,8 @@ package struct ReportFiles {
     private func freeName() -> String {
         let names = (1...).lazy.map { $0 == 1 ? "survive" : "survive-\($0)" }
         return names.first { name in
-            let labs = folder.appending(path: "\(name)-labs")
-            let files = ["\(name).html", "\(name).override.yaml"].map { folder.appending(path: $0) } + contents(of: labs)
-            return !labs.isFile && files.allSatisfy(isReplaceable)
+            ["\(name).html", "\(name).override.yaml"].allSatisfy { isReplaceable(folder.appending(path: $0)) }
         } ?? "survive"
-    }
-
-    private func contents(of folder: URL) -> [URL] {
-        (try? FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: nil)) ?? []
     }
 
     private func isReplaceable(_ file: URL) -> Bool {

@@ -53,6 +53,9 @@ extension SurvivalReport {
             lines.append(
                 "Not tried, because of --only: \(kinds.joined(separator: ", "))" + (hasFault ? "" : ". No node has failed"))
         }
+        if !plan.omitted.isEmpty {
+            lines.append("Each node was lost once. --thorough also tries: \(plan.omitted.map(\.id).joined(separator: ", "))")
+        }
         if !plan.impossibleCuts.isEmpty {
             lines.append("Not tried, because the swarm has only one node: \(plan.impossibleCuts.joined(separator: ", "))")
         }
@@ -60,7 +63,7 @@ extension SurvivalReport {
             lines.append(
                 "An outage that ends is no failure, unless you set --max-outage. The longest has lasted \(longest.brief)")
         }
-        return lines + dangers.filter { !$0.isFatal }.map { "Danger: \($0.line(in: stack))" }
+        return lines
     }
 
     /// The limits of this report.
@@ -72,26 +75,15 @@ extension SurvivalReport {
         notes += survey.unwritable.sorted { $0.key < $1.key }.map {
             "\($0) takes no writes (\($1)): check it with --write and --read"
         }
-        notes += survey.stores.compactMap { store in
-            func losesOnlyWrites(_ result: TrialResult) -> Bool {
-                result.damages.filter { $0.service == store.service && $0.isFatal }.map(\.kind) == [.lostWrites]
-            }
-            let note = "\(store.service) has kept its volume, but not all writes. \(store.kind.durability)"
-            if results.contains(where: losesOnlyWrites) { return note }
-            return resultsWithAdvice.contains(where: losesOnlyWrites) ? "With the changes, \(note)" : nil
-        }
         notes += survey.notes + options.supply.notes + options.storage.notes + [refusals.note].compactMap(\.self) + droppedAdvice
         notes += uncured.map {
             "Tried for \($0.service) in \"\($0.trial.title)\", without a clear gain: \($0.candidates.map(\.change).joined(separator: "; "))"
         }
-        let used = results.flatMap(acceptances).map(\.acceptance) + Danger.all(in: stack).compactMap(acceptance)
+        let used = results.flatMap(acceptances).map(\.acceptance) + allDangers.compactMap(acceptance)
         notes += options.accepted.filter { !used.contains($0) }.map {
             "x-swarmlab accepts \($0.finding)\($0.service.map { " of \($0)" } ?? ""), which this run has not found"
         }
-        for node in layout.nodes where !node.labels.isEmpty {
-            let labels = node.labels.map { "\($0)=\($1)" }.sorted().joined(separator: ", ")
-            notes.append("\(node.name) got \(labels), for the constraints of the stack")
-        }
+        notes += layout.notes
         if results.contains(where: { verdict(of: $0) == .unknown }) {
             notes.append(
                 "A trial with ? has no verdict, so the run does not pass: probe what it lacks, or accept the finding inconclusive"
@@ -110,13 +102,13 @@ extension SurvivalReport {
     /// The result of the trials with all advice at once; nil without advice.
     var adviceSummary: String? {
         guard !proofs.isEmpty else { return nil }
-        guard !resultsWithAdvice.isEmpty else { return "The changes were not tried together, so they may do harm" }
         // A trial needs both results to be compared.
-        let open = Set((results + resultsWithAdvice).filter { !$0.isConclusive }.map(\.trial.id)).sorted()
-        let failed = resultsWithAdvice.filter { verdict(of: $0) == .failed }
+        let open = resultsWithAdvice.filter { !$0.isConclusive || original(of: $0)?.isConclusive == false }.map(\.trial.id)
+        let unaffected = results.filter { result in !resultsWithAdvice.contains { $0.trial == result.trial } }
+        let failed = (resultsWithAdvice + unaffected).filter { verdict(of: $0) == .failed }
         let hasNewFailure = failed.contains { original(of: $0).map(verdict) != .failed }
         let costs = adviceCosts
-        var sentences = ["With all changes together: \(tally(of: resultsWithAdvice))"]
+        var sentences = ["With all changes together, in the trials that they can affect: \(tally(of: resultsWithAdvice))"]
         if !open.isEmpty { sentences.append("They may do harm in \(open.joined(separator: ", "))") }
         if !costs.isEmpty { sentences.append("They have a cost: \(costs.joined(separator: "; "))") }
         if open.isEmpty, costs.isEmpty, !hasNewFailure { sentences.append("None is worse than before") }
@@ -142,7 +134,8 @@ extension SurvivalReport {
         if let new = after.damages.first(where: { $0.kind == .waiting && !wereAway.contains($0.service) }) {
             return "\(new.service) now waits for the node in \(id)"
         }
-        guard case .after(let old) = before.outage else { return nil }
+        // A trial ends as soon as it is certain that a service stays down, so its outage is no measure.
+        guard before.back != .never, case .after(let old) = before.outage else { return nil }
         guard case .after(let new) = after.outage else { return "the outage of \(id) now lasts \(after.outageText)" }
         let breaksLimit = exceedsLimit(after) && !exceedsLimit(before)
         if breaksLimit || grows(old, new) {
@@ -166,6 +159,9 @@ extension SurvivalReport {
         let silent = survey.services.count { !survey.isAsked($0.name) }
         let verdicts = results.map(verdict)
         if !dangers.isEmpty { return "its file shows \(dangers.count.counted("danger"))" }
+        if results.flatMap(\.damages).contains(where: { $0.kind == .outsideData }) {
+            return "it loses files outside of its volumes"
+        }
         if silent > 0 { return "\(silent.counted("service")) cannot be probed" }
         if verdicts.contains(.unknown) { return "not all trials are conclusive" }
         return verdicts.contains(.accepted) ? "with accepted findings" : nil
@@ -212,8 +208,12 @@ extension SurvivalReport {
             }
         let requests =
             result.tally.sent > 0 ? ["\(result.tally.failed) of \(result.tally.sent)", result.outageText] : ["-", "-"]
-        let (lost, all) = result.writes.values.reduce((0, 0)) { ($0.0 + $1.lost, $0.1 + $1.acknowledged) }
-        let writes = all == 0 ? "-" : lost == 0 && !result.doubts.isEmpty ? "not judged" : "\(lost) of \(all)"
+        let all = result.writes.values.map(\.acknowledged).reduce(0, +)
+        let losses = result.writes.filter { $0.value.lost > 0 }.sorted { $0.key < $1.key }.map { writer, count in
+            "\(writer.isEmpty ? "--write" : writer) \(count.lost) of \(count.acknowledged)"
+        }
+        let kept = all == 0 ? "-" : result.doubts.isEmpty ? "0 of \(all)" : "not judged"
+        let writes = losses.isEmpty ? kept : losses.joined(separator: ", ")
         return Array((requests + [back, writes]).prefix(columns.count))
     }
 
@@ -284,14 +284,12 @@ extension Proof {
             guard symptom.countsRequests, symptom.before.tally.failed > 0 else { return back }
             return symptom.damages(in: symptom.before).isEmpty ? requests : "\(back), outage \(result.outageText)"
         }
-        let company = remedies.count > 1 ? " (\(remedies.count) changes together)" : ""
-        return "\(symptom.trial.title)\(company): \(state(symptom.before)) → \(state(after))"
+        return "\(symptom.trial.title): \(state(symptom.before)) → \(state(after))"
     }
 }
 
 extension Advice {
-    /// The file and the line, such as `compose.yaml:4`.
-    var location: String { place.map { "\($0.file.path(from: .currentDirectory())):\($0.line)" } ?? remedy.service }
+    var location: String { place?.text ?? remedy.service }
     var headline: String { "\(remedy.service) \(remedy.flaw)" }
 
     /// The change, then what the user has to do besides using the override file.
@@ -299,6 +297,11 @@ extension Advice {
         [remedy.change + (remedy.override.removesKeys ? " (edit your file: an override cannot replace this setting)" : "")]
             + remedy.precautions
     }
+}
+
+extension ComposePlace {
+    /// The file and the line, such as `compose.yaml:4`.
+    var text: String { "\(file.path(from: .currentDirectory())):\(line)" }
 }
 
 extension URL {

@@ -25,24 +25,25 @@ package struct SurvivalReport: Sendable {
     let options: SurvivalOptions
     let started: Date
     var duration = Duration.zero
+    /// The time after which all trials of the unchanged stack were done.
+    var timeToVerdict = Duration.zero
     var results: [TrialResult] = []
     var proofs: [Proof] = []
     /// The symptoms for which no remedy was proved.
     var uncured: [Symptom] = []
-    /// The trials with all advice at once; empty without advice, and after an interruption.
+    /// The trials that the advice can affect, with all of it at once.
     var resultsWithAdvice: [TrialResult] = []
     /// Sentences about the advice that has made a trial worse.
     var droppedAdvice: [String] = []
     /// The number of trials with changes for which the computer was too busy.
     var busyExperiments = 0
     var isInterrupted = false
-    /// The exceptions from the closed network.
-    var allowed: [Allowance] = []
     var refusals = Refusals()
     /// See `Stack.productionAdvice`.
     package var productionAdvice: String?
 
     var advice: [Advice] { Advice.all(from: proofs, for: stack) }
+    var causes: [Cause] { CauseFinder.causes(in: self) }
     var maxOutage: Duration? { options.maxOutage }
 
     /// 0 if each trial was survived or accepted, 1 if one has failed, 2 if one could not be done or judged, 130 after an interruption.
@@ -62,7 +63,11 @@ package struct SurvivalReport: Sendable {
     /// Returns the reasons why the stack has not survived a trial.
     func failures(of result: TrialResult) -> [String] {
         result.damages.filter(\.isFatal).map(\.text)
-            + (exceedsLimit(result) && outageAcceptance(result) == nil ? [longOutage] : [])
+            + (failsByOutage(result) ? [longOutage] : [])
+    }
+
+    func failsByOutage(_ result: TrialResult) -> Bool {
+        result.error == nil && exceedsLimit(result) && outageAcceptance(result) == nil
     }
 
     /// No stack answers while all machines are off, so the limit does not apply to that trial.
@@ -120,7 +125,8 @@ package struct SurvivalReport: Sendable {
     }
 
     /// The dangers of the file that its authors do not accept.
-    var dangers: [Danger] { Danger.all(in: stack).filter { acceptance(of: $0) == nil } }
+    var dangers: [Danger] { allDangers.filter { acceptance(of: $0) == nil } }
+    var allDangers: [Danger] { Danger.all(in: stack, servers: survey.servers) }
 
     func acceptance(of danger: Danger) -> Acceptance? {
         options.accepted.first { $0.covers(Acceptance.danger, of: danger.service, in: nil) }

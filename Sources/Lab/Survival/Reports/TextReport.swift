@@ -1,10 +1,22 @@
+import Foundation
 import LabCore
 import MachineModel
 
 extension SurvivalReport {
     /// The report for a terminal. Names and messages of services contain no control characters.
     package var text: String {
-        var lines = ["\(stack.name) on \(setting)"] + origin + [""]
+        var lines: [String] = []
+        for card in cards {
+            lines.append("\(card.mark)  \(card.title)")
+            for row in card.rows {
+                lines += row.lines.enumerated().map {
+                    "      " + ($0 == 0 ? row.label : "").padding(toLength: 9, withPad: " ", startingAt: 0) + $1
+                }
+            }
+            lines.append("")
+        }
+        if let adviceSummary { lines += [adviceSummary, ""] }
+        lines += ["\(stack.name) on \(setting)"] + origin + [""]
         let table =
             [["", ""] + columns] + results.map { [verdict(of: $0).mark, $0.trial.title.printableLine] + figures(of: $0) }
         let widths = table[0].indices.map { column in table.map { $0[column].count }.max() ?? 0 }
@@ -19,12 +31,6 @@ extension SurvivalReport {
             lines.append("Left out, because they cannot differ: " + plan.twins.map(\.trial.id).joined(separator: ", "))
         }
         lines += ["", "Checked:"] + coverage.map { "    \($0)" }
-        for advice in advice {
-            lines += ["", "\(advice.location)  \(advice.headline)"]
-            lines += advice.instructions.enumerated().map { ($0 == 0 ? "    change  " : "            ") + $1 }
-            lines += advice.proofs.map { "    tried   \($0.comparison)" }
-        }
-        if let adviceSummary { lines += ["", adviceSummary] }
         lines += [""] + notes + reservations + objections + [conclusion]
         return secrets.masking(lines.map(\.printableLine).joined(separator: "\n"))
     }
@@ -35,13 +41,17 @@ extension SurvivalReport {
             "| " + cells.map { GitHubReport.cell($0.printableLine) }.joined(separator: " | ") + " |"
         }
         func list(_ items: [String]) -> [String] { items.map { "* " + GitHubReport.cell($0.printableLine) } + [""] }
-        var lines = ["### " + GitHubReport.cell(conclusion), ""] + list(objections + reservations)
+        var lines = ["### " + GitHubReport.cell(conclusion), ""]
+        for card in cards {
+            lines += ["#### " + GitHubReport.cell("\(card.mark): \(card.title)".printableLine), ""]
+            lines += list(card.rows.flatMap { row in row.lines.map { "\(row.label): \($0)" } })
+        }
+        lines += ["#### Trials", ""] + list(objections + [adviceSummary].compactMap(\.self))
         lines += [row(["", "trial"] + columns + [""]), "|---|---|" + columns.map { _ in "--:|" }.joined() + "---|"]
         lines += results.map {
             row([verdict(of: $0).mark, $0.trial.title] + figures(of: $0) + [comments(on: $0).joined(separator: "; ")])
         }
-        let changes = advice.map { "\($0.location): \($0.headline). Change \($0.instructions.joined(separator: "; "))" }
-        lines += [""] + list(changes + [adviceSummary].compactMap(\.self) + [setting] + origin + coverage + notes)
+        lines += [""] + list(reservations + [setting] + origin + coverage + notes)
         return secrets.masking(lines.joined(separator: "\n"))
     }
 }

@@ -12,8 +12,8 @@ struct Recovery {
         var lostNode: String?
         /// True if all nodes have to be ready again.
         var needsAllNodes = false
-        /// A service whose update has to reach its end, good or bad.
-        var released: String?
+        /// The services whose updates have to reach their ends, good or bad.
+        var released: Set<String> = []
     }
 
     let goal: Goal
@@ -23,8 +23,12 @@ struct Recovery {
     private(set) var completeSince: Double?
     /// The last time at which the swarm did something, or had something to do.
     private(set) var lastProgress: Double
-    /// True if the update of the released service has ended, and left the broken release in place.
+    /// True if the update of a released service has ended, and left the broken release in place.
     private(set) var keepsRelease = false
+    /// The services with a task that only the lost node could take.
+    private(set) var bound: Set<String> = []
+    /// The time from which there have been such services.
+    private(set) var boundSince: Double?
     /// The states of tasks, by their IDs.
     private var states: [String: String] = [:]
     /// The numbers of failures since the first sample, by service and replica.
@@ -38,10 +42,12 @@ struct Recovery {
     var isLooping: Bool { failures.values.contains { $0 >= Self.maxFailures } }
 
     mutating func observe(_ sample: SwarmSample, at time: Double) {
-        let release = goal.released.flatMap(sample.service)
-        keepsRelease = ["paused", "completed"].contains(release?.updateStatus?.state)
-        let isReleasing =
-            release != nil && !keepsRelease && !["rollback_completed", "rollback_paused"].contains(release?.updateStatus?.state)
+        let releases = goal.released.compactMap(sample.service)
+        let kept = releases.filter { ["paused", "completed"].contains($0.updateStatus?.state) }
+        keepsRelease = !kept.isEmpty
+        let isReleasing = releases.contains {
+            !kept.contains($0) && !["rollback_completed", "rollback_paused"].contains($0.updateStatus?.state)
+        }
         let isUnnoticed = sample.nodes.contains {
             $0.hostname == goal.lostNode && $0.status.state != "down" || goal.needsAllNodes && !$0.isReady
         }
@@ -54,8 +60,14 @@ struct Recovery {
         }
         completeSince = lacking.isEmpty && !isReleasing && !isUnnoticed ? completeSince ?? time : nil
 
+        let blocked = Set(sample.tasks.filter(\.isBlocked).map(\.serviceID))
+        bound =
+            goal.lostNode == nil || isUnnoticed ? [] : Set(lacking.keys.filter { blocked.contains(sample.service($0)?.id ?? "") })
+        boundSince = bound.isEmpty ? nil : boundSince ?? time
+
+        // Other services may fail for as long as a broken release stays.
         let stopped = sample.services.filter {
-            $0.updateStatus?.state?.hasSuffix("paused") == true || keepsRelease && $0.id == release?.id
+            $0.updateStatus?.state?.hasSuffix("paused") == true || kept.contains($0) || keepsRelease && !releases.contains($0)
         }
         let isFirst = states.isEmpty
         var isBusy = isUnnoticed

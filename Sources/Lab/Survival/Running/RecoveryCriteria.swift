@@ -22,9 +22,12 @@ struct RecoveryCriteria {
         if let complete = recovery.completeSince, failing.isEmpty, silent.isEmpty {
             return now - complete >= stablePeriod ? .ended(StackState(since: complete)) : .stabilizing
         }
-        guard now > recovery.lastProgress + idleTimeout(for: recovery) else { return .recovering }
+        // Services that need a bound one cannot start before its node returns.
+        let waitsForNode = recovery.boundSince.map { now > $0 + startTime.seconds + stablePeriod } ?? false
+        guard waitsForNode || now > recovery.lastProgress + idleTimeout(for: recovery) else { return .recovering }
+        let certain = waitsForNode ? recovery.bound : recovery.keepsRelease ? recovery.goal.released : nil
         var state = StackState(requestsFail: !failing.isEmpty, since: recovery.lastProgress)
-        for service in services {
+        for service in services where certain?.contains(service.fullName) ?? true {
             // A service that lacks tasks explains why others do not respond.
             let isUnresponsive = recovery.lacking.isEmpty && (silent.isEmpty ? failing : silent).contains(service.name)
             state.missing[service.name] =

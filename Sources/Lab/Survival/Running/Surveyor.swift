@@ -28,8 +28,7 @@ struct Surveyor {
     mutating func run() async throws -> Survey {
         let nodes = try await lab.endpoints()
         survey.engineVersion = try await lab.sample().nodes.first?.description.engine?.version ?? ""
-        survey.isEmulated =
-            try await !lab.topology.isLight ? lab.output(of: "systemd-detect-virt || :", on: nodes[0].name) == ["qemu"] : false
+        survey.isEmulated = try await lab.isEmulated()
         lab.events(.note("Looking for probes"))
         try await waitForServers()
         try await findProbes(through: nodes)
@@ -41,10 +40,8 @@ struct Surveyor {
                 .rehearse(within: survey.patience)
         }
         // This comes late, because a service may not recover from the absence of another one.
-        let checked = try await ProbeDependencies(
-            lab: lab, services: survey.services, addresses: nodes.map(\.address), timeout: survey.requestTimeout,
-            recoveryTime: survey.patience
-        ).check(survey.probes)
+        let checked = try await ProbeDependencies(lab: lab, survey: survey, addresses: nodes.map(\.address)).check()
+        survey.checkNeeds = checked.checkNeeds
         survey.probes = checked.probes
         survey.blindSpots += checked.blindSpots
         for service in survey.services { try await findCheck(of: service) }
@@ -125,30 +122,34 @@ struct Surveyor {
         }
         let scan = try await inside.scan(container)
         survey.images[service.name] = scan.image
+        if scan.hasHealthCheck { survey.checked.insert(service.name) }
         let ports = try await inside.answering(Array(scan.ports.prefix(8)), of: container)
         survey.insidePorts[service.name] = ports.first
         let server =
             scan.listeners.first { Database(program: $0.program)?.port == $0.port }
             ?? scan.listeners.first { Database(program: $0.program) != nil }
-        var folder: String?
+        if !scan.listeners.isEmpty { survey.servers[service.name] = Survey.Server() }
         if let server, let kind = Database(program: server.program) {
             let store = Survey.Store(service: service.name, fullName: service.fullName, kind: kind, port: server.port)
             try await tryWriting(to: store, in: container)
-            folder = survey.store(service.name) == nil ? nil : server.folder
+            // MongoDB does not work in the folder of its data.
+            let showsFolder = kind != .mongo && server.folder.count > 1
+            survey.servers[service.name] = Survey.Server(database: kind, folder: showsFolder ? server.folder : nil)
             survey.isWebServer[service.name] = false
         } else if !ports.isEmpty {
             let web = try await inside.answering(ports, of: container, scheme: .http)
             survey.isWebServer[service.name] = web == scan.ports && !scan.hasUDPPort
         }
-        try await findData(of: service, in: container, databaseFolder: folder)
+        try await findData(of: service, in: container)
     }
 
     private mutating func findCheck(of service: ServiceOutline) async throws {
-        guard let container = try await runningContainer(of: service) else { return }
         let commands = checks(for: service)
+        guard survey.isProbed(service.name), !commands.isEmpty, let container = try await runningContainer(of: service) else {
+            return
+        }
         let lines = try await lab.output(
             of: ShellScript(PackageResources.find_check_sh).text(with: [container.id] + commands), on: container.node)
-        if lines.first == "yes" { survey.checked.insert(service.name) }
         survey.checkCommands[service.name] = commands.first { $0 == lines.last }
     }
 
@@ -168,7 +169,8 @@ struct Surveyor {
         defer { writing.cancel() }
         var polling = Polling(within: survey.requestTimeout * 15, every: .milliseconds(200))
         var isReadOnly: Bool {
-            writer.log.lastFailure?.contains(#/READONLY|read-only (transaction|option)|not master|not primary/#) == true
+            writer.log.lastFailure?.contains(
+                #/READONLY|read-only(=ON)? (transaction|option)|is a replica|not master|not primary/#) == true
         }
         // All members of a new replica set of MongoDB are read-only until they have voted.
         while !writer.isAnswering, !isReadOnly || store.kind == .mongo {
@@ -184,7 +186,13 @@ struct Surveyor {
         }
         var store = store
         do {
-            store.lateSync = try await writer.lateSync(of: container)
+            let settings = try await writer.settings(of: container)
+            store.lateSync = Database.lateSync(in: settings)
+            if settings.contains("application's database") {
+                survey.notes.append(
+                    "\(store.service) has no known password of root, so the writer keeps its table in the application's database. "
+                        + "If the application drops or refuses unknown tables, set MYSQL_ROOT_PASSWORD for this run")
+            }
         } catch {
             try Task.checkCancellation()
             survey.notes.append("\(store.service) does not say when it syncs (\(error)), so try power failures with --repeat")
@@ -204,23 +212,36 @@ struct Surveyor {
         }.result ?? false
     }
 
-    /// - Parameter databaseFolder: holds data, also if the server has not saved any yet.
-    private mutating func findData(of service: ServiceOutline, in container: TaskContainer, databaseFolder: String?) async throws
-    {
+    private mutating func findData(of service: ServiceOutline, in container: TaskContainer) async throws {
         let script = ShellScript(PackageResources.find_data_sh).text(with: [container.id] + service.writablePaths)
         let lines = try await lab.output(of: script, on: container.node).prefix(40)
         if !lines.isEmpty { survey.withVolumes.insert(service.name) }
+        let found = lines.compactMap { line in
+            line.wholeMatch(of: #/(named|anonymous|idle) (\/.{0,500})/#).map { (kind: $0.1, path: String($0.2)) }
+        }
+        // A database's folder holds data, also if the server has not saved any yet.
+        var databasePath: String?
+        if let folder = survey.servers[service.name]?.folder {
+            let named = service.mounts.filter { $0.source != nil }.map(\.target)
+            let around = (found.map(\.path) + named).filter(folder.isWithin).max { $0.count < $1.count }
+            survey.servers[service.name]?.isInNamedMount = around.map(named.contains) ?? false
+            if survey.store(service.name) != nil { databasePath = around ?? folder }
+        }
         var mounts: [Survey.DataMount] = []
-        for line in lines {
-            guard let match = line.wholeMatch(of: #/(named|anonymous|idle) (\/.{0,500})/#) else { continue }
-            let (kind, path) = (match.1, String(match.2))
-            if kind != "idle" || path == databaseFolder {
-                let isWritten = path == databaseFolder || lines.contains("written \(path)")
+        for (kind, path) in found {
+            if kind != "idle" || path == databasePath {
+                let isWritten = path == databasePath || lines.contains("written \(path)")
                 mounts.append(Survey.DataMount(path: path, isAnonymous: kind != "named", isWritten: isWritten))
-            } else if databaseFolder == nil {
+            } else if survey.store(service.name) == nil {
                 survey.notes.append(
                     "\(service.name) has an empty volume without a name at \(path): each new task loses what is written there")
             }
+        }
+        // Some images have no volume at all.
+        if let databasePath, survey.servers[service.name]?.isInNamedMount == false,
+            !mounts.contains(where: { $0.path == databasePath })
+        {
+            mounts.append(Survey.DataMount(path: databasePath, isAnonymous: true, isWritten: true))
         }
         survey.data[service.name] = mounts.sorted { $0.path < $1.path }
     }
@@ -250,6 +271,11 @@ extension Workspace {
         let all = try await machines().compactMap { machine in machine.address.map { (name: machine.name, address: $0) } }
         guard !all.isEmpty else { throw LabError("no machine of the swarm runs") }
         return all
+    }
+
+    /// Returns true if the machines are virtual ones without KVM.
+    func isEmulated() async throws -> Bool {
+        try await !topology.isLight ? output(of: "systemd-detect-virt || :", on: topology.managers[0].name) == ["qemu"] : false
     }
 
     /// Returns the state of a swarm whose first manager runs.

@@ -4,118 +4,156 @@ import LabFile
 import MachineHost
 import Synchronization
 
-/// Gives each trial the next free swarm, and reports the progress.
+/// Runs trials on the free swarms: in chains and in company, and on their own where only that can explain a failure.
 final class SwarmPool: Sendable {
-    private struct Progress {
-        var done = 0
-        var expected = 0
-        /// The time of all finished trials.
-        var time = Duration.zero
-        var atWork: [String] = []
-        /// The number of swarms that take trials.
-        var swarms = 0
-        var busyExperiments = 0
+    private typealias Seat = SwarmQueue.Seat
+
+    private struct Attempt {
+        var outcome: RoundOutcome
+        /// True if other rounds have run on its deployment.
+        var isChained = false
+        /// True if the deployment was not made for it. The survey has used the first one.
+        var isResumed = false
+        /// True if the swarm was still at work in the end.
+        var hasTimedOut = false
     }
 
-    private let idle: AsyncStream<any TrialSwarm>
-    private let release: AsyncStream<any TrialSwarm>.Continuation
-    let size: Int
+    private let queue: SwarmQueue
+    private let stack: Stack
     private let survey: Survey
     private let options: SurvivalOptions
     private let events: LabEvents
-    private let progress = Mutex(Progress())
+    private let progress: TrialProgress
+    private let busyCount = Mutex(0)
 
-    init(_ swarms: [any TrialSwarm], survey: Survey, options: SurvivalOptions, events: @escaping LabEvents) {
-        (idle, release) = AsyncStream.makeStream()
-        (size, self.survey, self.options, self.events) = (swarms.count, survey, options, events)
-        progress.withLock { $0.swarms = swarms.count }
-        for swarm in swarms { release.yield(swarm) }
+    init(_ queue: SwarmQueue, stack: Stack, survey: Survey, options: SurvivalOptions, events: @escaping LabEvents) {
+        self.queue = queue
+        self.stack = stack
+        self.survey = survey
+        self.options = options
+        self.events = events
+        progress = TrialProgress(isEmulated: survey.isEmulated, events: events)
     }
 
     /// The number of trials with changes for which the computer was too busy.
-    var busyExperiments: Int { progress.withLock { $0.busyExperiments } }
+    var busyExperiments: Int { busyCount.withLock { $0 } }
 
-    /// Adds trials to the count, or with a negative number takes back some that are not needed.
-    func expect(_ count: Int) { progress.withLock { $0.expected += count } }
-
-    /// Does a trial, and repeats it as ``TrialAttempts`` decides. The result may have an error.
+    /// Does trials, and returns their results in the same order. After a cancellation, these are the ones that were complete.
     ///
-    /// - Throws: only `CancellationError`.
-    func run(_ trial: Trial, with changes: StackOverride = .init()) async throws -> TrialResult {
+    /// - Parameter repetitions: the number of runs of each trial, of which the worst counts.
+    func results(of trials: [Trial], with changes: StackOverride = .init(), repetitions: Int = 1) async -> [TrialResult] {
+        var changed = stack
+        changed.apply(changes)
+        let schedule = Schedule(services: ServiceOutline.all(in: changed), survey: survey)
+        let chains = options.isThorough ? trials.map { [Round($0)] } : schedule.chains(of: trials)
+        progress.expect(trials.count * repetitions)
+        let runs = await withTaskGroup(of: [TrialResult].self) { group in
+            for chain in repeatElement(chains, count: repetitions).joined() {
+                guard let seat = try? await queue.take() else { break }
+                group.addTask { await self.results(of: chain, with: changes, on: seat) }
+            }
+            return await group.reduce(into: []) { $0 += $1 }
+        }
+        let byTrial = Dictionary(grouping: runs, by: \.trial)
+        return trials.compactMap { byTrial[$0].map(TrialResult.worst) }
+    }
+
+    /// Like ``results(of:with:repetitions:)``, but with a result for each trial. It may have an error.
+    func run(_ trials: [Trial], with changes: StackOverride) async throws(CancellationError) -> [TrialResult] {
+        let results = await results(of: trials, with: changes)
+        guard results.count == trials.count else { throw CancellationError() }
+        return results
+    }
+
+    private func results(of chain: Schedule.Chain, with changes: StackOverride, on first: Seat) async -> [TrialResult] {
+        var seat = first
+        defer { queue.giveBack(seat) }
+        // The tasks have to be on their planned nodes.
+        if chain[0].first.service == nil, !seat.isUntouched { seat.changes = nil }
+        var results: [TrialResult] = []
+        for round in chain {
+            let name = round.id + (changes == StackOverride() ? "" : " with changes")
+            let own = try? await progress.showing(name, trials: round.trials.count) {
+                try await run(round, with: changes, on: &seat)
+            }
+            guard let own else { break }
+            results += own
+        }
+        for index in results.indices { results[index].accept(options.accepted) }
+        if changes != StackOverride() { busyCount.withLock { $0 += results.count(where: \.isBusy) } }
+        return results
+    }
+
+    /// Separates the trials of a round if they have a failure that belongs to none of them.
+    private func run(_ round: Round, with changes: StackOverride, on seat: inout Seat) async throws -> [TrialResult] {
+        guard round.trials.count > 1 else { return [try await run(round.first, with: changes, on: &seat)] }
+        let outcome = try await attempt(round, with: changes, on: &seat).outcome
+        guard let doubt = outcome.doubt else { return outcome.results }
+        events(.note("\(round.id) are repeated one by one: \(doubt)"))
+        var results: [TrialResult] = []
+        for trial in round.trials { results.append(try await run(trial, with: changes, on: &seat)) }
+        return outcome.addingLosses(to: results)
+    }
+
+    /// Does a trial. It gets a new deployment if it may have failed because of earlier ones, and is then repeated as ``TrialAttempts``
+    /// decides.
+    private func run(_ trial: Trial, with changes: StackOverride, on seat: inout Seat) async throws -> TrialResult {
         var attempts = TrialAttempts(of: trial)
-        for await swarm in idle {
-            let (start, name) = (Instant.now, trial.id + (changes == StackOverride() ? "" : " with changes"))
-            let swarms = progress.withLock { $0.swarms }
-            var isRetired = false
-            defer { if !isRetired { release.yield(swarm) } }
-            report { $0.atWork.append(name) }
-            let (latest, hasTimedOut) = try await attempt(trial, with: changes, on: swarm)
+        var discarded: RoundOutcome?
+        while true {
+            let swarms = queue.count
+            let latest = try await attempt(Round(trial), with: changes, on: &seat)
+            let result = latest.outcome.results[0]
+            if latest.isResumed, !result.isBusy, let reason = result.error ?? (latest.isChained ? latest.outcome.doubt : nil) {
+                events(.note("\(trial.id) is repeated on a new deployment: \(reason)"))
+                seat.changes = nil
+                discarded = latest.outcome
+                continue
+            }
             let hadSpareSwarm = options.swarms == nil && swarms > 1
-            if hadSpareSwarm, attempts.needsFewerSwarms(after: latest) { isRetired = await retire(swarm, among: swarms) }
+            if hadSpareSwarm, attempts.needsFewerSwarms(after: result) { try await retire(&seat, among: swarms) }
             let isDone =
-                switch attempts.add(latest, hasTimedOut: hasTimedOut, hadSpareSwarm: hadSpareSwarm) {
+                switch attempts.add(result, hasTimedOut: latest.hasTimedOut, hadSpareSwarm: hadSpareSwarm) {
                 case .stop: true
                 case .repeatNow: false
                 case .repeatWhenQuiet: try await !HostLoad.waitForRoom(within: .seconds(60))
                 }
-            var result = attempts.result
-            report { progress in
-                if isDone { (progress.done, progress.time) = (progress.done + 1, progress.time + start.elapsed) }
-                if isDone, result.isBusy, changes != StackOverride() { progress.busyExperiments += 1 }
-                if let index = progress.atWork.firstIndex(of: name) { progress.atWork.remove(at: index) }
-            }
-            result.accept(options.accepted)
-            if isDone { return result }
-            events(.note("\(trial.id) is repeated: \(latest.error ?? "the computer was busy")"))
+            if isDone { return discarded?.addingLosses(to: [attempts.result])[0] ?? attempts.result }
+            events(.note("\(trial.id) is repeated: \(result.error ?? "the computer was busy")"))
+            seat.changes = nil
         }
-        throw CancellationError()
     }
 
-    /// - Returns: also true if the swarm was still at work in the end.
-    private func attempt(_ trial: Trial, with changes: StackOverride, on swarm: any TrialSwarm) async throws -> (
-        TrialResult, Bool
-    ) {
-        var hasTimedOut = false
-        var (result, load) = try await HostLoad.during {
+    private func attempt(_ round: Round, with changes: StackOverride, on seat: inout Seat) async throws -> Attempt {
+        let swarm = seat.swarm
+        let resumes = seat.changes == changes && !options.isThorough && !round.first.changesRelease
+        var (attempt, load) = try await HostLoad.during {
             do {
-                let deployment = try await swarm.deploy(for: trial, with: changes)
-                return try await TrialRunner(trial, of: deployment, survey: survey, options: options).run()
+                let deployment =
+                    try await resumes ? swarm.resume(for: round, with: changes) : swarm.deploy(for: round, with: changes)
+                return Attempt(outcome: try await TrialRunner(round, of: deployment, survey: survey, options: options).run())
             } catch {
                 try Task.checkCancellation()
-                await swarm.discard()
-                hasTimedOut = error is TrialRunner.StillBusy
-                return TrialResult(trial: trial, error: "\(error)")
+                if !resumes { await swarm.discard() }
+                return Attempt(outcome: RoundOutcome(of: round, error: "\(error)"), hasTimedOut: error is TrialRunner.StillBusy)
             }
         }
         // A trial that was done has the load of its own part.
-        if result.error != nil, result.load == 0 { result.record(load: load) }
-        return (result, hasTimedOut)
+        for index in attempt.outcome.results.indices where attempt.outcome.results[index].load == 0 {
+            if attempt.outcome.results[index].error != nil { attempt.outcome.results[index].record(load: load) }
+        }
+        attempt.isResumed = resumes
+        attempt.isChained = resumes && !seat.isUntouched
+        seat.changes = attempt.outcome.isWhole ? changes : nil
+        seat.isUntouched = false
+        return attempt
     }
 
-    /// Removes a swarm from a busy computer, unless another one has gone since its trial began.
-    private func retire(_ swarm: any TrialSwarm, among swarms: Int) async -> Bool {
-        let isRetired = progress.withLock { progress in
-            guard progress.swarms == swarms else { return false }
-            progress.swarms -= 1
-            return true
-        }
-        guard isRetired else { return false }
+    /// Removes a swarm from a busy computer, and waits for another one.
+    private func retire(_ seat: inout Seat, among swarms: Int) async throws {
+        guard queue.retireOne(of: swarms) else { return }
         events(.note("The computer is too busy, so the trials go on with \((swarms - 1).counted("swarm"))"))
-        try? await swarm.removeMachines()
-        return true
-    }
-
-    private func report(after change: (inout Progress) -> Void) {
-        progress.withLock { progress in
-            change(&progress)
-            progress.expected = max(progress.expected, progress.done + progress.atWork.count)
-            guard !progress.atWork.isEmpty else { return }
-            // The first estimate is a usual figure.
-            let each = progress.done > 0 ? progress.time / progress.done : .seconds(survey.isEmulated ? 180 : 45)
-            let rounds = max(1, Double(progress.expected - progress.done) / Double(progress.swarms))
-            let left = Duration.seconds(Int((each.seconds * rounds / 10).rounded(.up)) * 10)
-            let text = "\(progress.done) of \(progress.expected) done, about \(left.brief) left"
-            events(.machine("trials", "\(text); at work: \(progress.atWork.joined(separator: ", "))"))
-        }
+        try? await seat.swarm.removeMachines()
+        seat = try await queue.take()
     }
 }

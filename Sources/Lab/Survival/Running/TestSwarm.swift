@@ -29,6 +29,12 @@ actor TestSwarm: TrialSwarm {
     private var prepared: Stack?
     private var preparedFormer: Stack?
     private var condition = Condition.missing
+    /// The last deployment, and the nodes as it needs them.
+    private var current: (deployment: Deployment, layout: Layout)?
+    /// The same for the checkpoint of virtual machines with the unchanged stack.
+    private var saved: (deployment: Deployment, layout: Layout)?
+
+    private static let checkpointName = "deployed"
 
     private var history: LabHistory {
         var history = LabHistory(lab.quiet, for: .tests)
@@ -54,6 +60,7 @@ actor TestSwarm: TrialSwarm {
     func create() async throws -> Stack {
         // Only the first time has news for the user.
         let lab = prepared == nil ? lab : lab.quiet
+        saved = nil
         if try lab.store.load(lab.name) != nil { try await history.removeMachines() }
         _ = try await LabStart(lab, options: options).run()
         let stack =
@@ -76,10 +83,46 @@ actor TestSwarm: TrialSwarm {
         return stack
     }
 
-    func deploy(for trial: Trial?, with changes: StackOverride) async throws -> Deployment {
+    func deploy(for round: Round?, with changes: StackOverride) async throws -> Deployment {
+        let trial = round?.first
+        // The files on a file server would not return with the machines.
+        let isSavable =
+            history.keepsProcesses && storage.remoteVolumes.isEmpty && changes == StackOverride() && trial?.changesRelease != true
+        let placed: (deployment: Deployment, layout: Layout)
+        if isSavable, condition != .missing, let saved {
+            _ = try await LabCheckpoints(lab.quiet, timeout: options.timeout).rewind(to: Self.checkpointName)
+            placed = saved
+        } else {
+            placed = try await deployAnew(for: trial, with: changes)
+            if isSavable, placed.deployment.status.isComplete {
+                try await LabCheckpoints(lab.quiet).create(Self.checkpointName, replaces: true)
+                saved = placed
+            }
+        }
+        current = placed
+        condition = Self.condition(after: trial)
+        return trial == nil ? placed.deployment : placed.deployment.quiet
+    }
+
+    func resume(for round: Round, with changes: StackOverride) async throws -> Deployment {
+        guard let (deployment, layout) = current, condition != .missing else { throw LabError("the stack is not deployed") }
+        let lab = lab.quiet
+        if condition == .harmed { _ = try await LabUp(lab, options: options).run() }
+        try await label(layout, in: lab.fleet.swarm(of: layout.leader), isOpen: true)
+        condition = Self.condition(after: round.first)
+        return deployment.quiet
+    }
+
+    private static func condition(after trial: Trial?) -> Condition {
+        trial?.kind == .registry ? .missing : trial?.harmsMachines == true ? .harmed : .used
+    }
+
+    private func deployAnew(for trial: Trial?, with changes: StackOverride) async throws -> (
+        deployment: Deployment, layout: Layout
+    ) {
         let lab = trial == nil ? lab : lab.quiet
-        var stack = try await reset(needsLeader: trial?.node != nil && trial?.kind != .drain)
-        condition = trial?.kind == .blackout || trial?.node != nil && trial?.kind != .drain ? .harmed : .used
+        var stack = try await reset(needsLeader: trial?.node != nil)
+        condition = .used
         stack.apply(changes)
         let services = ServiceOutline.all(in: stack)
         var layout = layout
@@ -106,7 +149,7 @@ actor TestSwarm: TrialSwarm {
             throw LabError(
                 "\(failed.name)\(former == nil ? "" : " of the former release") does not start: \(failed.reason ?? "")")
         }
-        return Deployment(lab: lab, status: status, stack: stack, former: former)
+        return (Deployment(lab: lab, status: status, stack: stack, former: former), layout)
     }
 
     func discard() { condition = .missing }
@@ -176,8 +219,11 @@ extension Workspace {
     /// Runs a script with bash on a machine, and returns the lines of its output.
     ///
     /// - Throws: ``LabError`` if it fails.
-    func output(of script: String, on machine: String, timeout: Duration = .seconds(120)) async throws -> [String] {
-        let result = try await fleet.run("bash", on: machine, input: Data(script.utf8), timeout: timeout, output: { _, _ in })
+    func output(of script: String, on machine: String, asRoot: Bool = false, timeout: Duration = .seconds(120)) async throws
+        -> [String]
+    {
+        let shell = asRoot ? "sudo bash" : "bash"
+        let result = try await fleet.run(shell, on: machine, input: Data(script.utf8), timeout: timeout, output: { _, _ in })
         guard result.succeeded else {
             throw LabError(
                 "\(machine): \(result.errorText.nonEmptyLines.last?.prefix(300) ?? "a command ended with \(result.status)")")

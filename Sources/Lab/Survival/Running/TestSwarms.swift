@@ -30,7 +30,8 @@ actor TestSwarms {
     func add() async throws -> TestSwarm {
         var labs = labs
         if !members.isEmpty { labs.events = { _ in } }
-        let machines = layout.nodes.map { TopologyMachine(name: $0.name, role: $0.isManager ? .manager : .worker) }
+        // Each deployment sets the labels.
+        let machines = layout.machines.map { TopologyMachine(name: $0.name, role: $0.role) }
         let opened = try await labs.open(SwarmOutline(name: stack.name, machines: machines), for: file, isApart: true)
         let swarm = TestSwarm(
             opened.lab, stack: stack, former: former, storage: options.storage, layout: layout, options: labs.up,
@@ -39,24 +40,22 @@ actor TestSwarms {
         return swarm
     }
 
-    /// Adds swarms with their machines, whose creation would otherwise slow the first trials down.
-    ///
-    /// - Returns: those that could be created.
-    func create(_ count: Int) async throws -> [TestSwarm] {
-        guard count > 0 else { return [] }
+    /// Creates further swarms with their machines, and gives each to a queue when it is ready.
+    func create(_ count: Int, for queue: SwarmQueue) async {
+        guard count > 0 else { return }
         labs.events(.note("Creating \(count.counted("further swarm"))"))
-        var added: [TestSwarm] = []
-        for _ in 0..<count { added.append(try await add()) }
-        return await resultsBeforeCancellation(of: added) { [labs] swarm in
-            do {
-                try await swarm.create()
-                return swarm
-            } catch {
-                if !Task.isCancelled {
-                    labs.events(.note("The trials get one swarm less, because it cannot be created: \(error)"))
-                }
-                return nil
-            }
+        await withDiscardingTaskGroup { group in
+            for _ in 0..<count { group.addTask { await self.createSwarm(for: queue) } }
+        }
+    }
+
+    private func createSwarm(for queue: SwarmQueue) async {
+        do {
+            let swarm = try await add()
+            try await swarm.create()
+            queue.add(SwarmQueue.Seat(swarm: swarm))
+        } catch {
+            if !Task.isCancelled { labs.events(.note("The trials get one swarm less, because it cannot be created: \(error)")) }
         }
     }
 
@@ -72,7 +71,7 @@ actor TestSwarms {
         let members = members
         self.members = []
         // Each lab would remove its machines, too, and reports those that remain. This does it for several labs at once.
-        let light = members.map(\.swarm).filter(\.lab.topology.isLight)
+        let light = members.map(\.swarm).filter { $0.lab.topology.isLight && $0.lab.isTemporary }
         _ = try? await uninterrupted {
             try await forEachConcurrently(light, limit: 4) { try await $0.removeMachines() }
         }

@@ -8,6 +8,8 @@ struct Timeline: Sendable {
         let text: String
         /// True for something that the trial has done, false for a reaction of the swarm.
         var isAction = false
+        /// The service that it is about.
+        var service: String?
     }
 
     /// The life of a task.
@@ -21,6 +23,8 @@ struct Timeline: Sendable {
         let isBroken: Bool
         /// True if the task has ended by SIGKILL.
         var wasKilled = false
+        /// The reason for which it has failed.
+        var error: String?
     }
 
     private(set) var events: [Event] = []
@@ -44,8 +48,8 @@ struct Timeline: Sendable {
     /// - Parameter names: the names in the Compose file, by those in the swarm.
     mutating func observe(_ sample: SwarmSample, names: [String: String], at time: Double) {
         let isFirst = states.isEmpty
-        func report(_ text: String) {
-            if !isFirst, events.count < Self.maxEntries { events.append(Event(time: time, text: text)) }
+        func report(_ text: String, about service: String? = nil) {
+            if !isFirst, events.count < Self.maxEntries { events.append(Event(time: time, text: text, service: service)) }
         }
         for node in sample.nodes {
             let state = node.isLeader ? "the leader" : node.status.state
@@ -54,7 +58,7 @@ struct Timeline: Sendable {
         for service in sample.services {
             guard let name = service.spec.name.flatMap({ names[$0] }) else { continue }
             if let state = service.updateStatus?.state, states.updateValue(state, forKey: service.id) != state {
-                report("update of \(name): \(state.replacing("_", with: " "))")
+                report("update of \(name): \(state.replacing("_", with: " "))", about: name)
             }
             for task in sample.tasks where task.serviceID == service.id {
                 guard
@@ -69,15 +73,29 @@ struct Timeline: Sendable {
                 span.node = sample.node(of: task)
                 let subject = "\(name).\(replica)" + (span.node.map { " on \($0)" } ?? "")
                 if task.status.state == "running" {
-                    if span.started == nil { report("\(subject) runs") }
+                    if span.started == nil { report("\(subject) runs", about: name) }
                     span.started = span.started ?? time
                 } else if task.hasEnded || !task.isWanted, span.ended == nil {
                     span.ended = time
-                    report("\(subject) has ended" + (task.status.error.map { ": \($0.prefix(200))" } ?? ""))
+                    report("\(subject) has ended" + (task.status.error.map { ": \($0.prefix(200))" } ?? ""), about: name)
                 }
+                span.error = task.status.error
                 span.wasKilled = task.status.container?.exitCode == 137
                 lives[task.id] = span
             }
+        }
+    }
+
+    mutating func remove(services: [String]) {
+        events.removeAll { $0.service.map(services.contains) == true }
+        lives = lives.filter { !services.contains($0.value.service) }
+    }
+
+    /// Returns true if a service has had no running task at some time.
+    func hasGap(in service: String) -> Bool {
+        let own = spans.filter { $0.service == service && $0.started != nil }
+        return own.compactMap(\.ended).contains { end in
+            !own.contains { $0.started ?? .infinity < end && $0.ended ?? .infinity > end }
         }
     }
 

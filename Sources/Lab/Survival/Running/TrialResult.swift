@@ -11,7 +11,7 @@ struct TrialResult: Sendable {
         case never
     }
 
-    let trial: Trial
+    var trial: Trial
     /// Their times count from the trial's first action.
     var requests: [Request] = []
     var tally = Tally()
@@ -28,8 +28,8 @@ struct TrialResult: Sendable {
     var remarks: [String] = []
     /// The mean of ``HostLoad``.
     var load = 0.0
-    /// The node that took no new tasks, so that a task with data had to move.
-    var pausedNode: String?
+    /// The other services that have had the same trial at the same time.
+    var company: [String] = []
     var timeline = Timeline()
     var duration = Duration.zero
     /// The reason why the trial could not be done.

@@ -6,7 +6,7 @@ import LabFile
 import MachineHost
 import Processes
 
-/// Does one trial on a new deployment: sends requests, causes the event, and watches until the stack is back or the swarm has given up.
+/// Does one round on a deployment: sends requests, causes the event, and watches until the stack is back or the swarm has given up.
 actor TrialRunner {
     /// The swarm is still at work when the time is over. Other machines would be no faster.
     struct StillBusy: Error, CustomStringConvertible {
@@ -15,7 +15,8 @@ actor TrialRunner {
         var description: String { "the swarm is still busy after \(after.brief): give it a longer --timeout" }
     }
 
-    private let trial: Trial
+    private let round: Round
+    private let options: SurvivalOptions
     private let deployment: Deployment
     private let lab: Workspace
     private let survey: Survey
@@ -41,9 +42,11 @@ actor TrialRunner {
     private var damages: [Damage] = []
     private var remarks: [String] = []
 
-    init(_ trial: Trial, of deployment: Deployment, survey: Survey, options: SurvivalOptions) async throws {
+    init(_ round: Round, of deployment: Deployment, survey: Survey, options: SurvivalOptions) async throws {
         let lab = deployment.lab
-        self.trial = trial
+        let trial = round.first
+        self.round = round
+        self.options = options
         self.deployment = deployment
         self.lab = lab
         self.survey = survey
@@ -63,15 +66,23 @@ actor TrialRunner {
             DatabaseWriter($0, in: lab, survey: survey)
         }
         let user = try await UserWorkload(
-            options.commands, of: trial, in: lab, timeouts: (survey.requestTimeout * 3, options.timeout))
+            options.commands, of: round, in: lab, timeouts: (survey.requestTimeout * 3, options.timeout))
         workload = Workload(databases: databases, user: user)
         readiness = Readiness(survey: survey, lab: lab, databases: databases, runsFormerRelease: trial.changesRelease)
     }
 
-    /// - Throws: an error if the trial could not be done. Harm to the stack is part of the result.
-    func run() async throws -> TrialResult {
-        let focus = trial.service.flatMap { survey.isProbed($0) ? $0 : nil }
-        return try await traffic.during(focus: focus) { @Sendable in try await self.observe() }
+    private var trial: Trial { round.first }
+
+    /// - Throws: an error if the round could not be done. Harm to the stack is part of the outcome.
+    func run() async throws -> RoundOutcome {
+        let whole = try await traffic.during(focus: round.services.filter(survey.isProbed)) { @Sendable in
+            try await self.observe()
+        }
+        var outcome = RoundOutcome(of: round, whole: whole, survey: survey, options: options)
+        for (index, trial) in round.trials.enumerated() where trial.kind == .release && survey.isProbed(trial.subject) {
+            outcome.results[index].addSkipped(subjects.first { $0.name == trial.subject }?.skippedCheckTime ?? .zero)
+        }
+        return outcome
     }
 
     private func observe() async throws -> TrialResult {
@@ -96,10 +107,11 @@ actor TrialRunner {
     private func measure(after failure: StackState?) async throws -> TrialResult {
         let markers = try await VolumeMarkers(in: lab, sample: sample, survey: survey)
         if failure == nil { try await workload.warmUp(within: survey.patience) }
+        let files = try await ContainerFiles(of: round.kind == .update ? subjects : [], in: lab, sample: sample)
         let doubts = powerDoubts
         let start = traffic.now
         let earlierRequests = traffic.requests.count
-        timeline.note(action: trial.title, at: start)
+        timeline.note(action: round.title, at: start)
         let (whileAway, final) = if let failure { (failure, failure) } else { try await causeEvent() }
         // The last old task may stop after all new ones run, and its slow requests fail even later.
         try await traffic.waitForOpenRequests()
@@ -110,16 +122,16 @@ actor TrialRunner {
         }
         let verdict = TrialVerdict(of: trial, start: start, requests: result.requests, whileAway: whileAway, final: final)
         result.tally = Tally(result.requests)
-        result.pausedNode = paused?.node
         (result.outage, result.back, result.doubts) = (verdict.outage, verdict.back, doubts)
         timeline.rebase(to: start)
         result.timeline = timeline
         let deployed = ServiceOutline.all(in: trial.kind == .downgrade ? deployment.former ?? deployment.stack : deployment.stack)
-        result.damages = damages + verdict.damages + result.sharedVolumes(of: deployed, survey: survey)
+        result.damages = damages + verdict.damages + result.diagnoses(of: deployed, in: round, survey: survey)
         for damage in verdict.damages where damage.kind == .down { result.remarks += await lastWords(of: damage.service) }
         result.damages += try await markers.losses(in: sample)
-        if trial.kind == .release, let service = deployedService, survey.isProbed(service.name) {
-            result.addSkipped(service.skippedStartPeriod)
+        // The loss of a volume says more.
+        result.damages += try await files.losses(in: sample).filter { loss in
+            !result.damages.contains { $0.kind == .lostData && $0.service == loss.service && $0.volume == nil }
         }
         return result
     }
@@ -155,10 +167,11 @@ actor TrialRunner {
     private func prepare() async throws -> StackState? {
         try await waitForAnswers()
         let state: StackState
-        if trial.kind == .rollback, let service {
-            let outgoing = sample.running(service.fullName).map(\.id)
-            try await onManager(service.updateCommand)
-            state = try await waitForRecovery(.init(tasks: counts, outgoing: Set(outgoing)))
+        if trial.kind == .rollback {
+            // An earlier round may have done it.
+            let outdated = subjects.filter { sample.service($0.fullName)?.updateStatus?.state != "completed" }
+            guard !outdated.isEmpty else { return nil }
+            state = try await replaceTasks(of: outdated, with: \.updateCommand)
         } else if trial.kind == .downgrade {
             state = try await deploy(deployment.stack, isFormer: false)
             // The step has a trial of its own, and the way back matters most after a bad one.
@@ -190,7 +203,7 @@ actor TrialRunner {
 
     /// Keeps new tasks away from the node of a single task with data, if another node can take it. Chance would decide otherwise.
     private func pauseDataNode() async throws {
-        for service in trial.kind == .blackout ? survey.services : survey.services.filter({ $0.name == trial.service }) {
+        for service in trial.kind == .blackout ? survey.services : subjects {
             guard !service.isGlobal, counts[service.fullName] == 1, survey.data[service.name]?.isEmpty == false,
                 let dataNode = sample.running(service.fullName).first.flatMap(sample.node)
             else { continue }
@@ -221,16 +234,17 @@ actor TrialRunner {
 
     // MARK: Events
 
-    private var service: ServiceOutline? { survey.services.first { $0.name == trial.service } }
-    /// The same service with the changes of the trial.
-    private var deployedService: ServiceOutline? { ServiceOutline.all(in: deployment.stack).first { $0.name == trial.service } }
+    /// The services of the round, with its changes.
+    private var subjects: [ServiceOutline] {
+        ServiceOutline.all(in: deployment.stack).filter { round.services.contains($0.name) }
+    }
 
     /// - Returns: the state while a node is away, and the final state.
     private func causeEvent() async throws -> (whileAway: StackState, final: StackState) {
         guard trial.node == nil else { return try await disruptNode(trial.subject) }
         let state =
-            if let service {
-                try await disrupt(service)
+            if trial.service != nil {
+                try await disruptServices()
             } else if let former = deployment.former {
                 try await deploy(trial.kind == .upgrade ? deployment.stack : former, isFormer: trial.kind == .downgrade)
             } else {
@@ -271,36 +285,58 @@ actor TrialRunner {
         return state
     }
 
-    private func disrupt(_ service: ServiceOutline) async throws -> StackState {
-        let all = Recovery.Goal(tasks: counts, outgoing: Set(sample.running(service.fullName).map(\.id)))
-        switch trial.kind {
-        case .kill: return try await kill(service)
-        case .release:
-            try await onManager((deployedService ?? service).breakCommand(isProbed: survey.isProbed(service.name)))
-            let state = try await waitForRecovery(.init(tasks: counts, released: service.fullName))
-            let update = sample.service(service.fullName)?.updateStatus?.state
-            if state.missing[service.name] == nil, update != "rollback_completed" {
-                let text = "the update of \(service.name) \(update == "paused" ? "stays paused" : "does not end")"
-                damages.append(Damage(kind: .paused, service: service.name, text: text))
-            }
-            return state
-        default:
-            try await onManager(trial.kind == .rollback ? service.rollbackCommand : service.updateCommand)
-            return try await waitForRecovery(all)
+    private func disruptServices() async throws -> StackState {
+        switch round.kind {
+        case .kill: try await killTasks()
+        case .release: try await breakReleases()
+        case .rollback: try await replaceTasks(of: subjects, with: \.rollbackCommand)
+        default: try await replaceTasks(of: subjects, with: \.updateCommand)
         }
     }
 
-    /// Kills a task. A replica with a limited number of restarts is killed once more than that, as happens in a long life.
-    private func kill(_ service: ServiceOutline) async throws -> StackState {
+    /// Waits until new tasks run, and the old ones have ended by themselves or by force.
+    private func replaceTasks(of services: [ServiceOutline], with command: KeyPath<ServiceOutline, String>) async throws
+        -> StackState
+    {
+        let outgoing = Set(services.flatMap { sample.running($0.fullName).map(\.id) })
+        for service in services { try await onManager(service[keyPath: command]) }
+        let state = try await waitForRecovery(.init(tasks: counts, outgoing: outgoing))
+        let gracePeriod = min(services.map(\.gracePeriod).max() ?? .zero, .seconds(60))
+        var polling = Polling(within: gracePeriod + .seconds(stablePeriod), every: survey.pollInterval)
+        while sample.tasks.contains(where: { outgoing.contains($0.id) && !$0.isWanted && $0.status.state == "running" }) {
+            guard try await polling.next() else { break }
+            _ = try await refresh()
+        }
+        return state
+    }
+
+    private func breakReleases() async throws -> StackState {
+        for service in subjects { try await onManager(service.breakCommand(isProbed: survey.isProbed(service.name))) }
+        let state = try await waitForRecovery(.init(tasks: counts, released: Set(subjects.map(\.fullName))))
+        for service in subjects {
+            let update = sample.service(service.fullName)?.updateStatus?.state
+            guard state.missing[service.name] == nil, update != "rollback_completed" else { continue }
+            let text = "the update of \(service.name) \(update == "paused" ? "stays paused" : "does not end")"
+            damages.append(Damage(kind: .paused, service: service.name, text: text))
+        }
+        return state
+    }
+
+    /// Kills a task of each service. A replica with a limited number of restarts is killed once more than that, as happens in a long life.
+    private func killTasks() async throws -> StackState {
         var state = StackState()
-        if service.kills > 1 { remarks.append("killed \(service.kills) times, to use up max_attempts") }
-        for round in 0..<service.kills where state.missing.isEmpty {
-            guard let task = sample.running(service.fullName).first, let node = sample.node(of: task),
-                let container = task.status.container?.id
-            else { throw LabError("\(service.name) has no running task") }
-            if round > 0 { timeline.note(action: "killed again", at: traffic.now) }
-            _ = try await lab.output(of: "docker kill -- \(ShellWord.quote(container))", on: node)
-            state = try await waitForRecovery(.init(tasks: counts, outgoing: [task.id]))
+        remarks += subjects.filter { $0.kills > 1 }.map { "\($0.name) is killed \($0.kills) times, to use up max_attempts" }
+        for turn in 0..<(subjects.map(\.kills).max() ?? 1) where state.missing.isEmpty {
+            if turn > 0 { timeline.note(action: "killed again", at: traffic.now) }
+            var killed: Set<String> = []
+            for service in subjects where turn < service.kills {
+                guard let container = sample.containers(of: service.fullName).first else {
+                    throw LabError("\(service.name) has no running task")
+                }
+                _ = try await lab.output(of: "docker kill -- \(ShellWord.quote(container.id))", on: container.node)
+                killed.insert(container.task)
+            }
+            state = try await waitForRecovery(.init(tasks: counts, outgoing: killed))
         }
         return state
     }
@@ -318,12 +354,13 @@ actor TrialRunner {
     /// Takes a node away until the swarm has done what it can, as long as a real server's reboot lasts. The node returns after a reboot
     /// and after a cut, and otherwise only if the stack needs it.
     private func disruptNode(_ node: String) async throws -> (whileAway: StackState, final: StackState) {
-        var goal = Recovery.Goal(tasks: counts, outgoing: tasks(on: [node]), lostNode: trial.kind == .drain ? nil : node)
+        var goal = Recovery.Goal(tasks: counts, outgoing: tasks(on: [node]), lostNode: trial.drains ? nil : node)
         for service in survey.services where service.isGlobal {
             goal.tasks[service.fullName]? -= sample.running(service.fullName).count { goal.outgoing.contains($0.id) }
         }
         let allManagers = managers
-        if trial.kind == .drain {
+        if trial.drains {
+            if trial.kind == .registry { try await loseRegistry("on") }
             try await onManager(Trial.command(setting: node, to: .drain))
         } else {
             traffic.leave(node)
@@ -335,15 +372,21 @@ actor TrialRunner {
 
         timeline.note(action: "\(node) returns", at: traffic.now)
         managers = allManagers.filter { $0 != node } + allManagers.filter { $0 == node }
-        if trial.kind == .drain {
+        if trial.drains {
+            if trial.kind == .registry { try await loseRegistry("off") }
             try await onManager(Trial.command(setting: node, to: .active))
         } else {
             try await apply(trial.kind == .cut ? .heal : .start, to: [node])
             traffic.readmit(node)
         }
         // The tasks of a node that has kept its power may go on.
-        let outgoing = [.cut, .drain].contains(trial.kind) ? [] : goal.outgoing
+        let outgoing = trial.kind == .cut || trial.drains ? [] : goal.outgoing
         return (whileAway, try await waitForRecovery(.init(tasks: counts, outgoing: outgoing, needsAllNodes: true)))
+    }
+
+    private func loseRegistry(_ state: String) async throws {
+        let script = ShellScript(PackageResources.lose_registry_sh).text(with: [state])
+        for machine in lab.topology.machines { _ = try await lab.output(of: script, on: machine.name) }
     }
 
     private func tasks(on machines: [String]) -> Set<String> {

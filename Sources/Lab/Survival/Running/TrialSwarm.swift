@@ -9,17 +9,26 @@ struct Deployment: Sendable {
     let stack: Stack
     /// The former release, in the same form. It is the one that runs, if the trial changes the release.
     let former: Stack?
+
+    /// The same without reports of progress.
+    var quiet: Deployment { Deployment(lab: lab.quiet, status: status, stack: stack, former: former) }
 }
 
-/// A swarm that gives each trial a new deployment of the stack.
+/// A swarm on which trials run.
 protocol TrialSwarm: Sendable {
     /// Deploys the stack on healthy nodes without containers and volumes.
     ///
     /// - Parameters:
-    ///   - trial: the one that follows; nil for the first deployment, which reports its progress and has to prove that it runs steadily.
+    ///   - round: the one that follows; nil for the first deployment, which reports its progress and has to prove that it runs steadily.
     ///   - changes: settings on top of the stack's own.
-    /// - Throws: an error if the stack does not start for a trial.
-    func deploy(for trial: Trial?, with changes: StackOverride) async throws -> Deployment
+    /// - Throws: an error if the stack does not start for a round.
+    func deploy(for round: Round?, with changes: StackOverride) async throws -> Deployment
+
+    /// Brings all nodes back, and returns the last deployment for a further round.
+    ///
+    /// - Parameter changes: those of that deployment.
+    /// - Throws: an error if its services do not run.
+    func resume(for round: Round, with changes: StackOverride) async throws -> Deployment
 
     /// Lets the next trial begin on new machines.
     func discard() async

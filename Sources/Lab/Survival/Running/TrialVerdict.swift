@@ -41,34 +41,12 @@ struct TrialVerdict: Equatable {
 }
 
 extension TrialResult {
-    /// Returns a damage for each service that has started a task on the volume of one that was still running.
-    ///
-    /// - Parameter services: as they were deployed.
-    func sharedVolumes(of services: [ServiceOutline], survey: Survey) -> [Damage] {
-        guard [.update, .release, .rollback, .upgrade, .downgrade].contains(trial.kind) else { return [] }
-        return services.compactMap { service in
-            guard trial.service ?? service.name == service.name,
-                service.rollout(trial.kind == .rollback ? "rollback_config" : "update_config").startsFirst,
-                let mount = survey.data[service.name]?.first(where: {
-                    // Logs and caches are made to be shared, or to be lost.
-                    $0.isWritten && !$0.isAnonymous && !$0.path.contains(#/\/(logs?|cache|tmp)(\/|$)/#)
-                })
-            else { return nil }
-            let spans = timeline.spans.filter { $0.service == service.name }
-            let homes = spans.filter { $0.created < 0 }.compactMap(\.node)
-            guard let node = spans.filter({ $0.created >= 0 }).compactMap(\.node).first(where: homes.contains) else { return nil }
-            return Damage(
-                kind: .sharedVolume, service: service.name,
-                text: "two tasks of \(service.name) had \(mount.path) at once on \(node)")
-        }
-    }
-
-    /// Adds the part of a health check's `start_period` for which the trial has not waited.
+    /// Adds the time of a health check for which the trial has not waited.
     mutating func addSkipped(_ time: Duration) {
         guard time > .zero else { return }
         if case .after(let own) = outage, own > .seconds(1) { outage = .after(own + time) }
         if case .after(let own) = back { back = .after(own + time) }
-        remarks.append("the times include \(time.brief) of start_period, for which the trial did not wait")
+        remarks.append("the times include \(time.brief) of the health check, which the trial has shortened")
     }
 }
 

@@ -30,7 +30,10 @@ struct VolumeMarkers {
                 for mount in survey.data[service.name] ?? [] {
                     let replica = sample.replica(of: task)
                     let file = ".lab-\(token)-\(markers.count)"
-                    let copy = Self.writing(file, to: mount.path, of: ShellWord.quote(container), syncs: !lab.topology.isLight)
+                    // Light machines share their disk with the host, whose `sync` can take long.
+                    let copy =
+                        "touch /tmp/\(file) && docker cp /tmp/\(file) \(ShellWord.quote(container)):\(ShellWord.quote(mount.path + "/"))"
+                        + (lab.topology.isLight ? "" : " && sync")
                     do {
                         _ = try await lab.output(of: copy, on: node)
                         markers.append(Marker(service: service, replica: replica, node: node, mount: mount, file: file))
@@ -42,13 +45,6 @@ struct VolumeMarkers {
         }
     }
 
-    /// Returns the command that writes a marker. Light machines share their disk with the host, whose `sync` can take long.
-    ///
-    /// - Parameter container: a word of the shell.
-    static func writing(_ file: String, to path: String, of container: String, syncs: Bool) -> String {
-        "touch /tmp/\(file) && docker cp /tmp/\(file) \(container):\(ShellWord.quote(path + "/"))" + (syncs ? " && sync" : "")
-    }
-
     /// Looks for the markers where their replicas run now.
     func losses(in sample: SwarmSample) async throws -> [Damage] {
         var losses: [Damage] = []
@@ -58,13 +54,18 @@ struct VolumeMarkers {
                 let node = sample.node(of: task), let container = task.status.container?.id
             else { continue }
             let source = ShellWord.quote("\(container):\(marker.mount.path)/\(marker.file)")
-            let complaint = try await lab.output(of: "docker cp \(source) - 2>&1 >/dev/null || :", on: node).joined()
+            let copy = "docker cp \(source) - >/dev/null"
+            // The engine misses the files of a volume while it unmounts it from a container that ends.
+            let command = node == marker.node ? "\(copy) 2>/dev/null || { sleep 1; \(copy); }" : copy
+            let complaint = try await lab.output(of: "{ \(command); } 2>&1 || :", on: node).joined()
             // A container that has ended meanwhile shows nothing.
             guard complaint.contains("Could not find the file") || complaint.contains("No such container:path") else { continue }
+            let volume = marker.service.mounts.first { $0.target == marker.mount.path }?.source
             let text =
                 marker.mount.isAnonymous || node == marker.node
-                ? "\(name) lost its data in \(marker.mount.path)" : "the data of \(name) stayed on \(marker.node)"
-            let loss = Damage(kind: .lostData, service: name, text: text)
+                ? "\(name) lost its data in \(marker.mount.path)"
+                : "the data of \(name) in \(volume ?? marker.mount.path) stayed on \(marker.node)"
+            let loss = Damage(kind: .lostData, service: name, text: text, volume: volume)
             if !losses.contains(loss) { losses.append(loss) }
         }
         return losses

@@ -40,22 +40,33 @@ redis_passwords() {
 case $kind in
     postgres)
         client=$(find_client psql psql) || exit
-        user=$(setting POSTGRES_USER POSTGRESQL_USERNAME) database=$(setting POSTGRES_DB POSTGRESQL_DATABASE)
+        user=$(setting POSTGRES_USER POSTGRESQL_USERNAME POSTGRESQL_USER POSTGRES_USERNAME)
+        database=$(setting POSTGRES_DB POSTGRESQL_DATABASE POSTGRES_DATABASE)
+        # The official image names its database after the user, and Bitnami's does not.
+        [ -n "$database" ] || [ -d /opt/bitnami ] || database=$user
         PGPASSWORD=$(setting POSTGRES_PASSWORD POSTGRESQL_PASSWORD) exec "$client" --no-psqlrc --quiet --no-align --tuples-only \
-            --no-password --set ON_ERROR_STOP=1 --host 127.0.0.1 --port "$port" --username "${user:-postgres}" "${database:-${user:-postgres}}"
+            --no-password --set ON_ERROR_STOP=1 --host 127.0.0.1 --port "$port" --username "${user:-postgres}" "${database:-postgres}"
         ;;
     mysql)
         client=$(find_client mysql mariadb) || exit
         client=$(command -v mariadb || echo "$client")
-        user=$(setting MARIADB_USER MYSQL_USER) database=$(setting MARIADB_DATABASE MYSQL_DATABASE)
-        password=$(setting MARIADB_PASSWORD MYSQL_PASSWORD) start="use \`$database\`;"
-        if [ -z "$user" ] || [ -z "$database" ]; then
-            user=root password=$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD)
-            start='use swarmlab;'
-            [ "$action" = peek ] || start="create database if not exists swarmlab; $start"
+        ask() {
+            MYSQL_PWD=$password "$client" --batch --skip-column-names --unbuffered --skip-reconnect --host 127.0.0.1 --port "$port" \
+                --user "$user" "$@"
+        }
+        user=root password=$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD) start='use swarmlab;'
+        [ "$action" = peek ] || start="create database if not exists swarmlab; $start"
+        account=$(setting MARIADB_USER MYSQL_USER) database=$(setting MARIADB_DATABASE MYSQL_DATABASE)
+        if [ -n "$account" ] && [ -n "$database" ] && ask --execute 'select 1' 2>&1 </dev/null | grep -q 'denied\|not allowed'; then
+            user=$account password=$(setting MARIADB_PASSWORD MYSQL_PASSWORD) start="use \`$database\`;"
         fi
-        { echo "$start" && cat; } |
-            MYSQL_PWD=$password "$client" --batch --skip-column-names --unbuffered --skip-reconnect --host 127.0.0.1 --port "$port" --user "$user"
+        # A replica may accept writes, and root may write to a read-only server. Versions differ in their word for the status.
+        for question in 'show replica status' 'show slave status' "show variables where variable_name = 'read_only' and value <> 'OFF'"; do
+            [ "$action" = write ] && [ -n "$(ask --execute "$question" 2>/dev/null </dev/null)" ] || continue
+            echo "the server is a replica" >&2
+            exit 1
+        done
+        { echo "$start" && cat; } | ask
         ;;
     redis)
         client=$(find_client redis-cli valkey-cli) || exit

@@ -27,6 +27,9 @@ final class DatabaseWriter: Sendable {
 
     /// Bounds a connection that outlives its reader.
     private static let writesPerConnection = 20_000
+    /// No two writers have a number in common, because their servers may copy from each other. It begins with the clock, so that the
+    /// values of an earlier run cannot stand in for lost ones.
+    private static let nextNumber = Mutex(1_000_000_000_001 + Int(Date().timeIntervalSince1970) % 1_000_000 * 1_000_000)
 
     init(_ store: Survey.Store, in lab: Workspace, survey: Survey) {
         (self.store, self.lab, timeout, pause) = (
@@ -63,13 +66,13 @@ final class DatabaseWriter: Sendable {
         }
     }
 
-    /// Asks for ``Survey/Store/lateSync``.
+    /// Returns the names of the settings that decide when a write is synced, each followed by its value.
     ///
     /// - Throws: ``LabError`` if the server hides its settings.
-    func lateSync(of target: TaskContainer) async throws -> String? {
+    func settings(of target: TaskContainer) async throws -> [String] {
         let result = try await run(["settings"], in: target, timeout: timeout * 15) { _, _ in }
         guard result.succeeded else { throw LabError(result.refusal) }
-        return Database.lateSync(in: result.text.nonEmptyLines)
+        return result.text.nonEmptyLines
     }
 
     /// Returns true if a server has a value of any writer.
@@ -94,7 +97,10 @@ final class DatabaseWriter: Sendable {
     }
 
     private func write(to target: TaskContainer) async {
-        let numbers = log.reserve(Self.writesPerConnection)
+        let numbers = Self.nextNumber.withLock { next in
+            next += Self.writesPerConnection
+            return next - Self.writesPerConnection..<next
+        }
         let arguments = ["write", "\(numbers.lowerBound)", "\(numbers.upperBound - 1)", "\(pause)"]
         let unfinished = Mutex(Data())
         do {
@@ -124,7 +130,8 @@ final class DatabaseWriter: Sendable {
         let script = ShellScript(PackageResources.database_sh).text(
             with: [client, store.kind.rawValue, target.id, "\(store.port)"] + action)
         return try await OutputLimit(bytes: WriteLog.maxOutput).run(output) { [lab] in
-            try await lab.fleet.run("bash", on: target.node, input: Data(script.utf8), timeout: timeout, output: $0)
+            try await lab.fleet.run(
+                "sudo setsid --wait bash", on: target.node, input: Data(script.utf8), timeout: timeout, output: $0)
         }
     }
 }

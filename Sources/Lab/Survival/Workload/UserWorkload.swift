@@ -15,8 +15,8 @@ final class UserWorkload: Sendable {
     private let timeouts: (write: Duration, other: Duration)
     private let failedLoads = Mutex<[CommandResult]>([])
 
-    /// - Parameter trial: nil for the rehearsal, in which nothing happens.
-    init(_ commands: UserCommands, of trial: Trial?, in lab: Workspace, timeouts: (write: Duration, other: Duration)) async throws
+    /// - Parameter round: nil for the rehearsal, in which nothing happens.
+    init(_ commands: UserCommands, of round: Round?, in lab: Workspace, timeouts: (write: Duration, other: Duration)) async throws
     {
         (self.commands, self.lab, self.timeouts) = (commands, lab, timeouts)
         folder = FileManager.default.temporaryDirectory.appending(path: "lab-trial-\(UUID().uuidString)")
@@ -26,13 +26,13 @@ final class UserWorkload: Sendable {
         }
         let nodes = try await lab.endpoints()
         // The managers come first.
-        let entrance = nodes.first { $0.name != trial?.node } ?? nodes[0]
-        let manager = lab.topology.managers.first { $0.name != trial?.node }?.name ?? nodes[0].name
+        let entrance = nodes.first { $0.name != round?.first.node } ?? nodes[0]
+        let manager = lab.topology.managers.first { $0.name != round?.first.node }?.name ?? nodes[0].name
         let own = ProcessInfo.processInfo.environment
         let direct = ([own["no_proxy"] ?? own["NO_PROXY"]].compactMap(\.self) + nodes.map(\.address)).joined(separator: ",")
         environment = try await lab.fleet.environment(of: manager).merging([
             "NODE": entrance.address, "NODES": nodes.map(\.address).joined(separator: " "), "STACK": lab.name,
-            "TRIAL": trial?.id ?? "none", "TRIAL_DIR": folder.path, "no_proxy": direct, "NO_PROXY": direct,
+            "TRIAL": round?.id ?? "none", "TRIAL_DIR": folder.path, "no_proxy": direct, "NO_PROXY": direct,
         ]) { $1 }
         try FileManager.default.createDirectory(
             at: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])

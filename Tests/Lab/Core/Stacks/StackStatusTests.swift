@@ -23,6 +23,16 @@ struct StackStatusTests {
         return task
     }
 
+    @Test(arguments: [("scheduling constraints not satisfied on 3 nodes", true), ("insufficient resources on 3 nodes", false)])
+    func `a task without a node ends the wait for other services, unless room may become free`(reason: String, ends: Bool) {
+        var other = service()
+        other.id = "other"
+        var starting = task("starting")
+        starting.serviceID = other.id
+        let tasks = [task("pending", error: "no suitable node (\(reason))"), starting]
+        #expect(StackStatus(services: [service(), other], tasks: tasks) { _ in nil }.hasFailed == ends)
+    }
+
     @Test func `a task has to outlive those that failed before it`() {
         var crashed = task("failed", desired: "shutdown", error: "task: non-zero exit (1)")
         (crashed.createdAt, crashed.status.timestamp) = (Timestamp(nanoseconds: 0), Timestamp(nanoseconds: 9_000_000_000))

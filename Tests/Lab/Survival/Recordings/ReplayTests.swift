@@ -14,17 +14,14 @@ struct ReplayTests {
         try scenario.expectAdviceForFlaw(in: report)
     }
 
-    @Test func `a sound stack survives each kind of trial`() async throws {
+    @Test func `a sound stack survives the quick plan`() async throws {
         let report = try await Scenario.sound.replay().report
-        #expect(
-            Set(report.results.map(\.trial.kind)) == [
-                .update, .release, .kill, .power, .drain, .reboot, .cut, .leader, .blackout,
-            ])
+        #expect(report.results.map(\.trial.kind) == [.update, .release, .kill, .reboot, .leader, .blackout])
         #expect(report.verdicts.allSatisfy { $0 == .survived } && report.exitStatus == 0)
         let outages = Dictionary(uniqueKeysWithValues: report.results.map { ($0.trial.kind, $0.tally.outage.seconds) })
         // The real run has reported 0 s, 4.0 s and 12.6 s.
         #expect(outages[.update] == 0)
-        #expect((3...5).contains(try #require(outages[.power])))
+        #expect((3...5).contains(try #require(outages[.leader])))
         #expect((11.5...13.5).contains(try #require(outages[.blackout])))
     }
 

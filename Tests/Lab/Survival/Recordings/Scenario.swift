@@ -50,6 +50,7 @@ struct Scenario: Sendable, CustomTestStringConvertible {
             lines[index].firstMatch(of: #/# flaw: (.*)/#).map { (index + 1, String($0.1)) }
         }
         #expect(report.results.compactMap(\.error) == [])
+        #expect(report.causes.count == flaws.count, "\(report.text)")
         #expect(report.advice.map(\.place?.line) == flaws.map(\.0), "\(report.text)")
         for (advice, flaw) in zip(report.advice, flaws) { #expect(advice.remedy.flaw.contains(flaw.1)) }
     }
@@ -94,7 +95,7 @@ struct Scenario: Sendable, CustomTestStringConvertible {
         change(&options)
         let json = try await Command("xz", ["--decompress", "--stdout", recording.path]).output()
         let tapes = try JSONDecoder().decode([Tape].self, from: Data(json.utf8))
-        let layout = Layout(for: project.services, managers: managers, workers: workers)
+        let layout = try Layout(for: project.services, managers: managers, workers: workers)
         let player = try SwarmPlayer(tapes, of: project.stack, on: layout, in: project.folder)
         var labs = StackLabs(
             root: MachineStore(root: project.folder), instance: nil, fleet: { _ in FakeFleet() }, events: { _ in })
@@ -118,9 +119,8 @@ struct Scenario: Sendable, CustomTestStringConvertible {
         -> SurvivalReport
     {
         try await Probe.$network.withValue(network) {
-            var report = try await run.plan(for: swarm.deploy(for: nil, with: StackOverride()), since: Date())
-            await run.investigate(on: [swarm], into: &report)
-            return report
+            try await run.investigate(
+                swarm.deploy(for: nil, with: StackOverride()), on: swarm, beside: SwarmQueue(), since: Date())
         }
     }
 }

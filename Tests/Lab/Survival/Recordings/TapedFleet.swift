@@ -21,7 +21,8 @@ struct TapedFleet: FleetDecorator {
         _ command: String, on name: String, input: Data?, timeout: Duration, output: @escaping OutputHandler
     ) async throws -> CommandResult {
         // The arguments of a fault have the time of day.
-        let title = command == "bash" ? Self.title(of: String(decoding: input ?? Data(), as: UTF8.self)) : "fault"
+        let title =
+            ["bash", "sudo bash"].contains(command) ? Self.title(of: String(decoding: input ?? Data(), as: UTF8.self)) : "fault"
         let isForManager = title.contains(#/^(docker (service (update|rollback)|node)|break-release) /#)
         let isAction = isForManager || title.contains(#/^(fault$|docker kill |isolate )/#)
         let answer = try await deck.call("\(isForManager ? "a manager" : name): \(title)", isAction: isAction) {
@@ -48,6 +49,7 @@ struct TapedFleet: FleetDecorator {
         "ask-inside": PackageResources.ask_inside_sh, "break-release": PackageResources.break_release_sh,
         "find-check": PackageResources.find_check_sh, "find-data": PackageResources.find_data_sh,
         "find-ports": PackageResources.find_ports_sh, "isolate": PackageResources.isolate_sh,
+        "find-files": PackageResources.find_files_sh, "run-check": PackageResources.run_check_sh,
     ].mapValues { ShellScript($0).text }
 
     private func act(_ key: String, _ live: () async throws -> Void) async throws {

@@ -9,13 +9,13 @@ import Synchronization
 
 extension Tape {
     /// Returns a title that stays the same if only the wording of an advice changes.
-    static func title(of trial: Trial?, with changes: StackOverride) throws -> String {
+    static func title(of round: Round?, with changes: StackOverride) throws -> String {
         let lines = changes == StackOverride() ? [] : try changes.text(version: nil).nonEmptyLines.map(\.trimmed)
-        return ([trial?.id ?? "survey"] + lines.filter { !$0.hasPrefix("#") }).joined(separator: " ")
+        return ([round?.id ?? "survey"] + lines.filter { !$0.hasPrefix("#") }).joined(separator: " ")
     }
 }
 
-/// A real swarm that makes a tape of each deployment.
+/// A real swarm that makes a tape of each round.
 actor SwarmRecorder: TrialSwarm {
     nonisolated let network = TapedNetwork()
     private let swarm: TestSwarm
@@ -25,10 +25,17 @@ actor SwarmRecorder: TrialSwarm {
 
     var tapes: [Tape] { recordings.map { $0() } }
 
-    func deploy(for trial: Trial?, with changes: StackOverride) async throws -> Deployment {
-        let title = try Tape.title(of: trial, with: changes)
+    func deploy(for round: Round?, with changes: StackOverride) async throws -> Deployment {
+        try await record(Tape.title(of: round, with: changes)) { try await swarm.deploy(for: round, with: changes) }
+    }
+
+    func resume(for round: Round, with changes: StackOverride) async throws -> Deployment {
+        try await record("resumed " + Tape.title(of: round, with: changes)) { try await swarm.resume(for: round, with: changes) }
+    }
+
+    private func record(_ title: String, _ deploy: () async throws -> Deployment) async throws -> Deployment {
         let real: Deployment
-        do { real = try await swarm.deploy(for: trial, with: changes) } catch {
+        do { real = try await deploy() } catch {
             recordings.append { Tape(title: title, refusal: "\(error)") }
             throw error
         }
@@ -44,7 +51,7 @@ actor SwarmRecorder: TrialSwarm {
     func removeMachines() async throws { try await swarm.removeMachines() }
 }
 
-/// A swarm in memory that plays a tape for each deployment, and each tape once.
+/// A swarm in memory that plays a tape for each round, and each tape once.
 final class SwarmPlayer: TrialSwarm {
     private struct State {
         var tapes: [Tape]
@@ -76,8 +83,15 @@ final class SwarmPlayer: TrialSwarm {
     /// The titles of the tapes that have not played.
     var unplayed: [String] { state.withLock { $0.tapes.map(\.title) } }
 
-    func deploy(for trial: Trial?, with changes: StackOverride) async throws -> Deployment {
-        let title = try Tape.title(of: trial, with: changes)
+    func deploy(for round: Round?, with changes: StackOverride) async throws -> Deployment {
+        try await play(Tape.title(of: round, with: changes), with: changes)
+    }
+
+    func resume(for round: Round, with changes: StackOverride) async throws -> Deployment {
+        try await play("resumed " + Tape.title(of: round, with: changes), with: changes)
+    }
+
+    private func play(_ title: String, with changes: StackOverride) async throws -> Deployment {
         let next = state.withLock { state in state.tapes.firstIndex { $0.title == title }.map { state.tapes.remove(at: $0) } }
         guard let tape = next else {
             note(gap: "no tape of \(title)")

@@ -27,6 +27,9 @@ started = pytest.StashKey[float]()
 current = pytest.StashKey["Swarm"]()
 description = pytest.StashKey[dict[str, Any]]()
 
+#: The report of a failed test has this many of the last lines of each service.
+MAX_SERVICE_LINES = 100
+
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     group = parser.getgroup("swarmlab", "Docker Swarm (pytest-swarmlab)")
@@ -167,7 +170,7 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
     # The journals begin with the fixtures, which often deploy the service.
     start = item.stash.setdefault(started, call.start)
     if report.failed and report.when != "teardown":
-        add_evidence(report, swarm, item.config, time.time() - start)
+        add_evidence(report, swarm, item.config, time.time() - start, call.start)
 
 
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
@@ -184,14 +187,18 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
         terminalreporter.write_line(f"swarmlab: skipped the {count} steps of {file}; --swarmlab-steps runs them before the tests")
 
 
-def add_evidence(report: pytest.TestReport, swarm: Swarm, config: pytest.Config, seconds: float) -> None:
+def add_evidence(report: pytest.TestReport, swarm: Swarm, config: pytest.Config, seconds: float, phase_start: float) -> None:
     from .commands import CommandFailed
+    from .logs import lines_since
 
     artifacts = config.getoption("--swarmlab-artifacts")
     checkpoint = config.getoption("--swarmlab-on-failure") == "checkpoint"
     try:
         folder = swarm.evidence(report.nodeid, seconds, artifacts and str(config.invocation_params.dir / artifacts), checkpoint)
         summary = (folder / "failure.txt").read_text()
+        for log in sorted(folder.glob("services/*.log")):
+            if lines := lines_since(phase_start, log.read_text()):
+                report.sections.append((f"output of {log.stem} during the {report.when}", "\n".join(lines[-MAX_SERVICE_LINES:])))
         report.sections.append(("swarm", f"{summary}\n{(folder / 'swarm.txt').read_text()}"))
         report.sections += [
             (f"journal of {log.stem}", "\n".join(log.read_text().splitlines()[-20:])) for log in sorted(folder.glob("*.log"))

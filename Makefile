@@ -248,6 +248,11 @@ bench-reset: sudo setup-tests images
 	$(AS_ROOT) Tests/Software/images/build $(SOFTWARE) postgres app
 	$(AS_ROOT) env PATH="$(abspath bin):$$PATH" scripts/environments/in-testbed scripts/bench/reset $(RUNS_OPTION) $(SOFTWARE)
 
+# Measures lab try --survive, and the way from a changed line to its result.
+bench-trials: sudo setup-tests images
+	$(AS_ROOT) Tests/Software/images/build $(SOFTWARE) postgres redis nginx helpdesk
+	$(AS_ROOT) scripts/bench/trials $(SOFTWARE)
+
 # Compares starts, checkpoints and rewinds of cloud images with Vagrant. IMAGE replaces the tests' image like Ubuntu.
 bench-peers: sudo setup-tests images test-ansible
 	scripts/setup --peers

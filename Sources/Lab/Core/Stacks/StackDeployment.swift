@@ -23,7 +23,11 @@ public struct StackDeployment: Sendable {
     public func run(anew: Bool = false) async throws -> StackStatus {
         let manager = try await lab.answeringManager(within: .seconds(60))
         if anew { try await removeEarlier(on: manager) }
-        let prepared = try await prepare(on: manager)
+        return try await start(prepare(on: manager), on: manager, anew: anew)
+    }
+
+    /// Submits a prepared stack, and waits for its services.
+    func start(_ prepared: Stack, on manager: String, anew: Bool) async throws -> StackStatus {
         try await submit(prepared, on: manager, anew: anew)
         var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
         wait.secrets = stack.secrets

@@ -3,6 +3,7 @@ import DockerAPI
 import Foundation
 import LabCompose
 import LabFile
+import Processes
 
 /// Deploys a stack on a swarm that stays up, and restarts only the services that have changed since the last time.
 ///
@@ -18,11 +19,40 @@ struct StackRenewal {
 
     /// - Parameter wasUp: false for a new swarm.
     func run(wasUp: Bool) async throws -> StackStatus {
+        let manager = lab.topology.managers[0].name
         let digest = digestOfFiles()
-        let former = wasUp ? try await onManager("cat \(Self.digestFile); rm -f \(Self.digestFile)") : ""
-        let status = try await StackDeployment(lab, stack: stack, timeout: timeout).run(anew: wasUp && former != digest)
-        if status.isComplete { _ = try await onManager("echo \(digest) >\(Self.digestFile)") }
+        let former = wasUp ? try await run("cat \(Self.digestFile); rm -f \(Self.digestFile)", on: manager) : ""
+        let deployment = StackDeployment(lab, stack: stack, timeout: timeout)
+        let status: StackStatus
+        if former == digest {
+            let prepared = try await deployment.prepare(on: manager)
+            try await clearWay(for: prepared, on: manager)
+            status = try await deployment.start(prepared, on: manager, anew: false)
+        } else {
+            status = try await deployment.run(anew: wasUp)
+        }
+        if status.isComplete { _ = try await run("echo \(digest) >\(Self.digestFile)", on: manager) }
         return status
+    }
+
+    /// Removes the services that have finished, whose next end would count as a failed update. Ends the replicas of an outdated image
+    /// at once instead of one after the other; their service keeps its address, which proxies may have cached.
+    private func clearWay(for prepared: Stack, on manager: String) async throws {
+        let sample = try await SwarmSample(from: lab.fleet.swarm(of: manager))
+        var commands: [String] = []
+        for (name, wanted) in prepared.services {
+            let fullName = "\(stack.name)_\(name)"
+            guard let service = sample.services.first(where: { $0.spec.name == fullName }) else { continue }
+            let running = sample.tasks.count { $0.serviceID == service.id && $0.status.state == "running" }
+            let digest = wanted["image"]?.string?.drop { $0 != "@" } ?? ""
+            let isOutdated = service.spec.taskTemplate.container?.image?.hasSuffix(digest) == false
+            if running == 0 {
+                commands.append("docker service rm \(ShellWord.quote(fullName))")
+            } else if running > 1, isOutdated, service.spec.mode?.replicated != nil {
+                commands.append("docker service scale --detach \(ShellWord.quote(fullName))=0")
+            }
+        }
+        if !commands.isEmpty { _ = try await run(commands.joined(separator: "; "), on: manager) }
     }
 
     /// Returns a digest of the parts of the stack that an update does not bring to its services.
@@ -42,8 +72,7 @@ struct StackRenewal {
         return hash.finalize().hexadecimal
     }
 
-    private func onManager(_ command: String) async throws -> String {
-        let manager = lab.topology.managers[0].name
-        return try await lab.fleet.run(command, on: manager, input: nil, timeout: .seconds(60), output: { _, _ in }).text.trimmed
+    private func run(_ command: String, on manager: String) async throws -> String {
+        try await lab.fleet.run(command, on: manager, input: nil, timeout: .seconds(60), output: { _, _ in }).text.trimmed
     }
 }

@@ -104,7 +104,8 @@ final class SwarmPool: Sendable {
             let swarms = queue.count
             let latest = try await attempt(Round(trial), with: changes, on: &seat)
             let result = latest.outcome.results[0]
-            if latest.isResumed, !result.isBusy, let reason = result.error ?? (latest.isChained ? latest.outcome.doubt : nil) {
+            let mayBeWorn = latest.isChained || latest.isResumed && !latest.hasTimedOut
+            if mayBeWorn, !result.isBusy, let reason = result.error ?? (latest.isChained ? latest.outcome.doubt : nil) {
                 events(.note("\(trial.id) is repeated on a new deployment: \(reason)"))
                 seat.changes = nil
                 discarded = latest.outcome
@@ -134,7 +135,8 @@ final class SwarmPool: Sendable {
                 return Attempt(outcome: try await TrialRunner(round, of: deployment, survey: survey, options: options).run())
             } catch {
                 try Task.checkCancellation()
-                if !resumes { await swarm.discard() }
+                // A fault may still be active.
+                if !resumes || round.first.harmsMachines { await swarm.discard() }
                 return Attempt(outcome: RoundOutcome(of: round, error: "\(error)"), hasTimedOut: error is TrialRunner.StillBusy)
             }
         }

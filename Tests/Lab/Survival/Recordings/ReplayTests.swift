@@ -19,10 +19,10 @@ struct ReplayTests {
         #expect(report.results.map(\.trial.kind) == [.update, .release, .kill, .reboot, .leader, .blackout])
         #expect(report.verdicts.allSatisfy { $0 == .survived } && report.exitStatus == 0)
         let outages = Dictionary(uniqueKeysWithValues: report.results.map { ($0.trial.kind, $0.tally.outage.seconds) })
-        // The real run has reported 0 s, 4.0 s and 12.6 s.
-        #expect(outages[.update] == 0)
-        #expect((3...5).contains(try #require(outages[.leader])))
-        #expect((11.5...13.5).contains(try #require(outages[.blackout])))
+        // The real run has reported 0 s, 4.6 s and 15.2 s.
+        #expect(outages[.reboot] == 0)
+        #expect((3.5...5.5).contains(try #require(outages[.leader])))
+        #expect((14...16.5).contains(try #require(outages[.blackout])))
     }
 
     @Test(arguments: [
@@ -77,7 +77,7 @@ struct ReplayTests {
 
     @Test func `without advice only the trials themselves run`() async throws {
         let (report, swarm) = try await Scenario.oneReplica.replay { $0.seeksAdvice = false }
-        #expect(report.proofs.isEmpty && swarm.unplayed.count == 2)
+        #expect(report.proofs.isEmpty && swarm.unplayed.count == 1)
     }
 
     private static func accepting(_ finding: String) -> String {

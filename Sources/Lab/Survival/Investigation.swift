@@ -9,10 +9,7 @@ struct Investigation: Sendable {
     /// Adds the advice to a report. After a cancellation, there is none.
     func advise(_ report: inout SurvivalReport) async {
         let results = report.results
-        let symptoms = survey.services.map { service in
-            Symptom.ofRollouts(of: service, in: results, twins: plan.twins, survey: survey)
-                + Symptom.ofFaults(of: service, in: results, survey: survey)
-        }
+        let symptoms = Symptom.all(in: results, twins: plan.twins, survey: survey)
         let proposals = await resultsBeforeCancellation(of: symptoms) { own in
             try await Proposal.all(for: own) { try await pool.run([$0], with: $1)[0] }
         }.flatMap(\.self)

@@ -19,6 +19,8 @@ struct CauseFinder {
     private let report: SurvivalReport
     private var causes: [Key: Cause] = [:]
 
+    private static let manyRequests = 10
+
     private var survey: Survey { report.survey }
 
     /// Returns the causes of a run, the worst first.
@@ -28,6 +30,10 @@ struct CauseFinder {
         finder.addSurvey()
         for danger in report.dangers { finder.add(danger) }
         for advice in report.advice { finder.add(advice) }
+        if !report.options.seeksAdvice {
+            let symptoms = Symptom.all(in: report.results, twins: report.plan.twins, survey: report.survey)
+            for symptom in symptoms.joined() where !symptom.isTwin { finder.add(untried: symptom) }
+        }
         func rank(_ cause: Cause) -> (Int, Int, String) {
             (cause.isFatal ? 0 : 1, Cause.Kind.allCases.firstIndex(of: cause.kind) ?? 0, cause.subject)
         }
@@ -93,17 +99,26 @@ struct CauseFinder {
         // A remedy that helps with several symptoms belongs to one that cannot do without it.
         let symptoms = advice.proofs.map(\.symptom)
         guard let symptom = symptoms.first(where: { $0.evident.contains(advice.remedy) }) ?? symptoms.first else { return }
-        let isAboutStop = ["init", "stop_grace_period"].contains(advice.remedy.key)
-        let volume = symptom.damages(in: symptom.before).first { $0.kind == .lostData }?.volume
+        update(note(symptom, curedBy: advice.remedy)) { $0.advice.append(advice) }
+    }
+
+    private mutating func add(untried symptom: Symptom) {
+        // Only a repetition could tell a few failed requests from chance.
+        let isClear = !symptom.damages(in: symptom.before).isEmpty || symptom.before.tally.failed >= Self.manyRequests
+        guard isClear, let likeliest = symptom.candidates.last else { return }
+        update(note(symptom, curedBy: likeliest)) { $0.suggestions = symptom.candidates.reversed().map(\.change) }
+    }
+
+    /// Returns the cause of a symptom, which has its failed requests unless it has other harm in that trial.
+    private mutating func note(_ symptom: Symptom, curedBy remedy: Remedy) -> Key {
+        let result = symptom.before
+        let isAboutStop = ["init", "stop_grace_period"].contains(remedy.key)
+        let volume = symptom.damages(in: result).first { $0.kind == .lostData }?.volume
         let key = Key(isAboutStop ? .killed : symptom.cause, of: symptom.service, volume: volume)
-        if causes[key]?.trials.contains(symptom.before.trial) != true {
-            let requests = symptom.before.tally
-            note(
-                "\(requests.failed) of \(requests.sent) requests failed, outage \(symptom.before.outageText)",
-                in: symptom.before.trial,
-                for: key)
+        if causes[key]?.trials.contains(result.trial) != true {
+            note("\(result.tally.failed) of \(result.tally.sent) requests failed, outage \(result.outageText)", in: result.trial, for: key)
         }
-        update(key) { $0.advice.append(advice) }
+        return key
     }
 
     /// Returns nil for a damage that is no flaw.

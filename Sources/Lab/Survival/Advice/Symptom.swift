@@ -48,6 +48,11 @@ extension Symptom {
             evident: Set(candidates.count == 1 ? candidates : evident.compactMap(\.self)))
     }
 
+    /// Returns the symptoms of each service.
+    static func all(in results: [TrialResult], twins: [TrialPlan.Twin], survey: Survey) -> [[Symptom]] {
+        survey.services.map { ofRollouts(of: $0, in: results, twins: twins, survey: survey) + ofFaults(of: $0, in: results, survey: survey) }
+    }
+
     /// Returns the symptoms of a service in its update, its rollback and its broken release.
     static func ofRollouts(
         of service: ServiceOutline, in results: [TrialResult], twins: [TrialPlan.Twin], survey: Survey

@@ -78,6 +78,7 @@ struct ReplayTests {
     @Test func `without advice only the trials themselves run`() async throws {
         let (report, swarm) = try await Scenario.oneReplica.replay { $0.seeksAdvice = false }
         #expect(report.proofs.isEmpty && swarm.unplayed.count == 1)
+        #expect(report.causes.map(\.suggestions) == [["replicas: 2"]])
     }
 
     private static func accepting(_ finding: String) -> String {

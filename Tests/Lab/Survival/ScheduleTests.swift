@@ -16,7 +16,7 @@ import Testing
         let project = try Project("services: {web: {image: a}, worker: {image: b}}")
         #expect(
             try chains(project, only: "release,kill,update") == [
-                ["update:web,update:worker", "kill:web,kill:worker", "release:web,release:worker"]
+                ["update:web,update:worker"], ["kill:web,kill:worker", "release:web,release:worker"],
             ])
     }
 

@@ -116,7 +116,9 @@ struct CauseFinder {
         let volume = symptom.damages(in: result).first { $0.kind == .lostData }?.volume
         let key = Key(isAboutStop ? .killed : symptom.cause, of: symptom.service, volume: volume)
         if causes[key]?.trials.contains(result.trial) != true {
-            note("\(result.tally.failed) of \(result.tally.sent) requests failed, outage \(result.outageText)", in: result.trial, for: key)
+            note(
+                "\(result.tally.failed) of \(result.tally.sent) requests failed, outage \(result.outageText)", in: result.trial,
+                for: key)
         }
         return key
     }

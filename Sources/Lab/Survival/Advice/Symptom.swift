@@ -50,7 +50,9 @@ extension Symptom {
 
     /// Returns the symptoms of each service.
     static func all(in results: [TrialResult], twins: [TrialPlan.Twin], survey: Survey) -> [[Symptom]] {
-        survey.services.map { ofRollouts(of: $0, in: results, twins: twins, survey: survey) + ofFaults(of: $0, in: results, survey: survey) }
+        survey.services.map {
+            ofRollouts(of: $0, in: results, twins: twins, survey: survey) + ofFaults(of: $0, in: results, survey: survey)
+        }
     }
 
     /// Returns the symptoms of a service in its update, its rollback and its broken release.

@@ -8,27 +8,36 @@ struct Schedule {
 
     /// More services at once would wait for the processors, and that would count as outage.
     private static let maxRoundSize = 4
-    /// A rollback needs the update before it, and a broken release often leaves the stack broken.
-    private static let order: [Trial.Kind] = [.update, .rollback, .kill, .release]
+    /// With each lost node, the tasks crowd further together, and one long chain would leave other swarms idle.
+    private static let maxLostNodes = 2
+    /// The kinds of trials in a chain of services. A rollback needs the update before it, and a broken release often leaves the stack
+    /// broken.
+    private static let stages: [[Trial.Kind]] = [[.update, .rollback], [.kill, .release]]
 
-    /// Returns the chains of the quick plan. Those of nodes take longest, and come first.
+    /// Returns the chains of the quick plan. The short ones come last, so that all swarms finish at about the same time.
     func chains(of trials: [Trial]) -> [Chain] {
-        let ofServices = groups(of: services.filter { service in trials.contains { $0.service == service.name } }).map { group in
-            Self.order.compactMap { kind -> Round? in
-                let own = trials.filter { trial in trial.kind == kind && group.contains { $0.name == trial.service } }
-                return own.isEmpty ? nil : Round(own)
-            }
+        let groups = groups(of: services.filter { service in trials.contains { $0.service == service.name } })
+        let ofServices = Self.stages.flatMap { kinds in
+            let chains = groups.map { group in kinds.compactMap { round(of: $0, for: group, among: trials) } }
+            return chains.filter { !$0.isEmpty }.sorted { $0.count > $1.count }
         }
         let alone = trials.filter { $0.changesRelease || $0.kind == .registry }
         let ofNodes = trials.filter { $0.service == nil && !alone.contains($0) }
-        return Self.chains(ofNodes: ofNodes) + ofServices.sorted { $0.count > $1.count } + alone.map { [Round($0)] }
+        return Self.chains(ofNodes: ofNodes) + alone.map { [Round($0)] } + ofServices
+    }
+
+    private func round(of kind: Trial.Kind, for group: [ServiceOutline], among trials: [Trial]) -> Round? {
+        let own = trials.filter { trial in trial.kind == kind && group.contains { $0.name == trial.service } }
+        return own.isEmpty ? nil : Round(own)
     }
 
     /// A node that has been away has no tasks left, so it appears once in a chain.
     private static func chains(ofNodes trials: [Trial]) -> [Chain] {
         var chains: [Chain] = []
         for trial in trials {
-            if let index = chains.firstIndex(where: { chain in !chain.contains { $0.first.subject == trial.subject } }) {
+            if let index = chains.firstIndex(where: { chain in
+                chain.count < maxLostNodes && !chain.contains { $0.first.subject == trial.subject }
+            }) {
                 chains[index].append(Round(trial))
             } else {
                 chains.append([Round(trial)])

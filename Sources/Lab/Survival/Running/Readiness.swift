@@ -1,7 +1,9 @@
 import LabCore
+import Processes
 import Synchronization
 
-/// Tells which services run without answering yet: inside their network, or for a database to its writer.
+/// Tells which services run without answering yet: inside their network, for a database to its writer, or to a health check that needs
+/// another service.
 final class Readiness: Sendable {
     private struct State {
         /// The IDs of the tasks that have answered.
@@ -38,6 +40,7 @@ final class Readiness: Sendable {
         let containers = survey.services.map { ($0.name, sample.containers(of: $0.fullName).filter { !$0.isBroken }) }
         var silent: Set<String> = []
         for (service, own) in containers where !own.isEmpty && !own.contains(where: { awayNodes.contains($0.node) }) {
+            if survey.checkNeeds[service] != nil, try await hasFailingCheck(among: own) { silent.insert(service) }
             if let writer = databases.first(where: { $0.store.service == service }) {
                 if !writer.isAnswering { silent.insert(service) }
                 continue
@@ -54,5 +57,15 @@ final class Readiness: Sendable {
         }
         if !silent.isEmpty { state.withLock { $0.lastSilence = time } }
         return silent
+    }
+
+    /// The swarm lists a task as running until it has stopped it for its failed checks.
+    private func hasFailingCheck(among containers: [TaskContainer]) async throws -> Bool {
+        for container in containers {
+            let command =
+                "docker inspect --format '{{.State.Running}} {{.State.Health.FailingStreak}}' -- \(ShellWord.quote(container.id)) || :"
+            if try await probe.lab.output(of: command, on: container.node) != ["true 0"] { return true }
+        }
+        return false
     }
 }

@@ -54,11 +54,10 @@ struct VolumeMarkers {
                 let node = sample.node(of: task), let container = task.status.container?.id
             else { continue }
             let source = ShellWord.quote("\(container):\(marker.mount.path)/\(marker.file)")
-            let copy = "docker cp \(source) - >/dev/null"
-            // The engine misses the files of a volume while it unmounts it from a container that ends.
-            let command = node == marker.node ? "\(copy) 2>/dev/null || { sleep 1; \(copy); }" : copy
-            let complaint = try await lab.output(of: "{ \(command); } 2>&1 || :", on: node).joined()
-            // A container that has ended meanwhile shows nothing.
+            // The engine may not find the files of a container that has ended meanwhile.
+            let command =
+                "if ! error=$(docker cp \(source) - 2>&1 >/dev/null) && docker top \(ShellWord.quote(container)) &>/dev/null; then echo \"$error\"; fi"
+            let complaint = try await lab.output(of: command, on: node).joined()
             guard complaint.contains("Could not find the file") || complaint.contains("No such container:path") else { continue }
             let volume = marker.service.mounts.first { $0.target == marker.mount.path }?.source
             let text =

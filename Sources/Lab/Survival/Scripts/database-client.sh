@@ -76,7 +76,7 @@ case $kind in
         done)
         answer=$(ask PING 2>&1 </dev/null)
         [ "$answer" = PONG ] || { echo "$answer" >&2 && exit 1; }
-        # The client goes on after an error, even if nobody reads its output. It ends with its input, which this shell's end closes.
+        # The client goes on after an error, even if nobody reads its output. The caller ends it when this shell has ended.
         ask | while IFS= read -r line; do
             case $line in
                 end | appendonly | yes | no | appendfsync | always | everysec) ;;

@@ -53,7 +53,8 @@ mapfile -t words < <(docker inspect --format '{{range .Args}}{{println .}}{{end}
 mapfile -d '' variables < <(docker inspect --format '{{range .Config.Env}}{{printf "%s\x00" .}}{{end}}' "$container" | head --bytes -1)
 pid=$(docker inspect --format '{{.State.Pid}}' "$container") || exit
 [ "$pid" != 0 ] || { echo "the container does not run" >&2 && exit 1; }
+trap 'trap "" TERM; kill 0' EXIT
 # The client sees the container's files and network, but its memory does not count against the container's limit. It ends with its reader.
-statements | nsenter --target "$pid" --mount --net --pid --uts --ipc --root --wd \
-    env -i HOME=/tmp "${variables[@]}" sh -c "$client" sh "$kind" "$port" "$action" "${words[@]}" | { cat || kill 0; }
-exit "${PIPESTATUS[1]}"
+nsenter --target "$pid" --mount --net --pid --uts --ipc --root --wd \
+    env -i HOME=/tmp "${variables[@]}" sh -c "$client" sh "$kind" "$port" "$action" "${words[@]}" < <(statements) | { cat || kill 0; }
+exit "${PIPESTATUS[0]}"

@@ -61,16 +61,25 @@ def test_a_stack_that_is_removed_during_its_deployment_does_not_run(swarm: Swarm
 
 def test_services_that_do_not_run_say_why(tmp_path: Path) -> None:
     file = tmp_path / "compose.yaml"
+    file.write_text("services: {missing: {image: 'nosuch:1'}, ending: {image: busybox, command: cat /nothing}}")
+    done = attempt(file)
+    assert done.returncode == 1, done.stderr
+    for reason in ("cannot pull the image nosuch:1", "non-zero exit (1)", "| cat: can't open '/nothing'"):
+        assert reason in done.stdout
+
+
+def test_a_task_without_a_node_is_reported_while_others_still_start(tmp_path: Path) -> None:
+    file = tmp_path / "compose.yaml"
     file.write_text(
         "services:\n"
-        "  missing: {image: 'nosuch:1'}\n"
-        "  ending: {image: busybox, command: cat /nothing}\n"
-        "  picky: {image: busybox, command: sleep 600, deploy: {placement: {constraints: [node.labels.gpu==1]}}}\n"
+        "  db: {image: busybox, command: sleep 600, deploy: {placement: {constraints: [node.labels.db==yes]}}}\n"
+        "  web: {image: busybox, command: sleep 600, healthcheck: {test: 'false', start_period: 1h}}\n"
+        "x-swarmlab: {labels: ['worker-1:db=no']}\n"
     )
     done = attempt(file)
     assert done.returncode == 1, done.stderr
-    for reason in ("cannot pull the image nosuch:1", "non-zero exit (1)", "| cat: can't open '/nothing'", "no suitable node"):
-        assert reason in done.stdout
+    assert "not satisfied on 3 nodes): it needs node.labels.db==yes" in done.stdout
+    assert "it was still starting" in done.stdout
 
 
 def test_machines_pull_a_loaded_image_by_its_name(shared: Swarm, tmp_path: Path) -> None:

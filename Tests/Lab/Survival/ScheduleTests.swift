@@ -85,6 +85,15 @@ import Testing
         #expect(try project.report(outcome.results).verdict(of: outcome.results[1]) == .unknown)
     }
 
+    @Test func `a service that still fails when another one has ended the round is tried alone`() {
+        var whole = TrialResult(.release, "db", failed: 100)
+        whole.outage = .never
+        whole.damages = [Damage(kind: .down, service: "db", text: "")]
+        let releases = Round(["db", "web"].map { Trial(kind: .release, subject: $0) })
+        let outcome = RoundOutcome(of: releases, whole: whole, survey: project.survey, options: SurvivalOptions())
+        #expect(outcome.doubt == "web has not answered in the end")
+    }
+
     @Test func `a service that stays down is tried alone, on a new deployment`() {
         let outcome = outcome((.down, "web"))
         #expect(outcome.doubt != nil && !outcome.isWhole)

@@ -85,7 +85,8 @@ private struct Attribution {
     func explainsItself(_ damage: Damage) -> Bool {
         if damage.kind.isCertain { return true }
         if damage.service.isEmpty { return culprit(of: damage) != nil }
-        return round.services.contains(damage.service) && (round.kind == .release || round.trials.count == 1)
+        guard round.services.contains(damage.service) else { return false }
+        return round.trials.count == 1 || round.kind == .release && damage.kind == .down
     }
 
     /// Describes failed requests that no trial of the round explains, or that depend on the places of tasks.
@@ -94,6 +95,9 @@ private struct Attribution {
             guard let limit, round.first.node != nil, case .after(let outage) = whole.outage, outage > limit else { return nil }
             return "the outage is longer than \(limit.brief)"
         }
+        // The round ends with the first service that stays down, also if another one has yet to answer.
+        let unfinished = round.trials.map(result).first { $0.outage == .never && !$0.damages.contains { $0.kind == .down } }
+        if let unfinished { return "\(unfinished.trial.subject) has not answered in the end" }
         let stray = whole.requests.first { $0.failure != nil && subject(of: $0.probe) == nil }
         return stray.map { "requests to \(survey.probes[$0.probe].service) have failed" }
     }

@@ -49,7 +49,8 @@ struct Workload: Sendable {
         for (service, count) in readers where !down.contains(service ?? "") {
             let subject = service.map { "writes to \($0)" } ?? "writes of --write"
             do {
-                let count = try await Self.repeating(count, for: down.isEmpty ? patience : .zero)
+                // The user's command may need any service.
+                let count = try await Self.repeating(count, for: down.isEmpty || service != nil ? patience : .zero)
                 result.writes[service ?? ""] = count
                 guard count.lost > 0 else { continue }
                 let text = "\(count.lost) of \(count.acknowledged) acknowledged \(subject) are lost"

@@ -137,7 +137,9 @@ def test_a_command_of_lab_ssh_reads_standard_input(shared: Swarm) -> None:
 def test_a_kept_swarm_gets_and_restarts_only_what_has_changed() -> None:
     job = "{image: edited, command: 'true', deploy: {restart_policy: {condition: on-failure}}}"
     database = "{image: steady, configs: [word], deploy: {placement: {constraints: [node.labels.db == true]}}}"
-    compose = f"{{name: loop, services: {{web: {{image: edited, scale: 2}}, migrate: {job}, db: {database}}}, configs: {{word: {{file: word}}}}}}"
+    compose = (
+        f"{{name: loop, services: {{web: {{image: edited, scale: 2}}, migrate: {job}, db: {database}}}, configs: {{word: {{file: word}}}}}}"
+    )
     Path("compose.yaml").write_text(compose)
     build("steady", "same")
 

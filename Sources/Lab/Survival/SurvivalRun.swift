@@ -30,8 +30,7 @@ package struct SurvivalRun: Sendable {
         (self.stack, self.files, self.options, self.labs) = (stack, files, options, labs)
         layout = inspection.layout
         let services = ServiceOutline.all(in: stack)
-        let plan = try TrialPlan(
-            services: services.filter { !$0.isJob && ($0.isGlobal || $0.replicas > 0) }, layout: layout, options: options)
+        let plan = try options.plan(for: services.filter { !$0.isJob && ($0.isGlobal || $0.replicas > 0) }, on: layout)
         expectedTrials = plan.trials.count * options.repetitions
         guard !labs.keepsSwarm || expectedTrials == 1 else {
             throw LabError("--keep leaves the swarm as one trial has left it: choose one, such as --only \(plan.trials[0].id)")
@@ -125,7 +124,7 @@ package struct SurvivalRun: Sendable {
     {
         var surveyor = Surveyor(of: deployment, services: ServiceOutline.all(in: stack), options: options)
         let survey = try await surveyor.run()
-        let plan = try TrialPlan(services: survey.services, layout: layout, options: options)
+        let plan = try options.plan(for: survey.services, on: layout)
         for probe in survey.probes { labs.events(.note("Probe of \(probe.service): \(probe.summary)")) }
         labs.events(.note("\(plan.trials.count.counted("trial")) on swarms of \(layout.nodes.count.counted("machine"))"))
         var report = SurvivalReport(

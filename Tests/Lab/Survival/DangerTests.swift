@@ -55,11 +55,11 @@ import Testing
             volumes: {a: }
             """
         ).stack
-        let kept = Survey.Server(database: .postgres, folder: "/var/lib/postgresql/data", isInNamedMount: true)
-        let lost = Survey.Server(database: .redis, folder: "/data", isInNamedMount: false)
+        let kept = ObservedServer(database: .postgres, folder: "/var/lib/postgresql/data", isInNamedMount: true)
+        let lost = ObservedServer(database: .redis, folder: "/data", isInNamedMount: false)
         #expect(Danger.all(in: stack).map(\.service) == ["a"])
         #expect(Danger.all(in: stack, servers: ["a": kept, "b": lost]).map(\.service) == ["b"])
-        #expect(Danger.all(in: stack, servers: ["a": Survey.Server()]).isEmpty)
+        #expect(Danger.all(in: stack, servers: ["a": ObservedServer()]).isEmpty)
     }
 
     @Test func `a volume for each replica, and a file server, have no second writer`() throws {

@@ -40,7 +40,7 @@ import Testing
     ])
     func `in the quick plan each service meets a reboot, and the leader is lost`(services: String, expected: String) throws {
         let project = try Project("services: {\(services)}")
-        let plan = try TrialPlan(services: project.services, layout: project.layout, options: SurvivalOptions())
+        let plan = try SurvivalOptions().plan(for: project.services, on: project.layout)
         #expect(plan.trials.filter { $0.service == nil }.map(\.id).joined(separator: " ") == expected)
     }
 

@@ -27,7 +27,7 @@ public struct StackStatus: Sendable, Equatable {
         /// Describes the failed tasks of a service that runs now.
         public var earlierFailures: String?
         public var ports: [Int] = []
-        /// Those of the ports that are not published for TCP.
+        /// The ports that are not published for TCP.
         public var datagramPorts: Set<Int> = []
 
         public var isComplete: Bool { reason == nil }

@@ -1,7 +1,7 @@
 /// Harm to one service in one trial, with the remedies that may cure it.
 struct Symptom: Sendable {
     let service: String
-    let cause: Cause.Kind
+    let cause: CauseKind
     /// The trial that shows it.
     let trial: Trial
     /// Its result with the stack as it is.
@@ -36,7 +36,7 @@ struct Symptom: Sendable {
 extension Symptom {
     /// Returns nil if there is no remedy.
     private init?(
-        _ cause: Cause.Kind, of service: ServiceOutline, _ result: TrialResult, as trial: Trial? = nil, _ kinds: Set<Damage.Kind>,
+        _ cause: CauseKind, of service: ServiceOutline, _ result: TrialResult, as trial: Trial? = nil, _ kinds: Set<Damage.Kind>,
         countsRequests: Bool = false, _ remedies: [Remedy?], evident: [Remedy?] = []
     ) {
         // A key that the user has written is a more likely cause than a default.

@@ -65,6 +65,14 @@ package struct SurvivalOptions: Sendable {
         accepted = try (own["accept"]?.items ?? []).map { try Acceptance($0, services: stack.services.map(\.key)) }
     }
 
+    /// - Parameter services: those that keep running.
+    func plan(for services: [ServiceOutline], on layout: Layout) throws -> TrialPlan {
+        // Any loss of a node may have the longest outage.
+        try TrialPlan(
+            services: services, layout: layout, only: only, hasFormerRelease: former != nil,
+            losesNodesOnce: !isThorough && maxOutage == nil)
+    }
+
     /// Reads a time as people write it.
     package static func time(_ text: String, mayBeZero: Bool = false) throws -> Duration {
         let time = text == "0" ? .zero : Duration(lab: text.lowercased().replacing(",", with: ".").replacing(" ", with: ""))

@@ -6,7 +6,7 @@ struct Danger: Sendable, Equatable {
     let service: String
     /// The key whose line the report names.
     let key: String
-    let cause: Cause.Kind
+    let cause: CauseKind
     /// The volume or directory; nil if the data have none.
     let volume: String?
     /// The rest of a sentence that begins with the service's name.
@@ -20,7 +20,7 @@ struct Danger: Sendable, Equatable {
     /// Returns the dangers of a stack, by service.
     ///
     /// - Parameter servers: the programs that a survey has seen, by the names of services.
-    static func all(in stack: Stack, servers: [String: Survey.Server] = [:]) -> [Danger] {
+    static func all(in stack: Stack, servers: [String: ObservedServer] = [:]) -> [Danger] {
         var services = ServiceOutline.all(in: stack).filter { $0.isGlobal || $0.replicas > 0 }
         for index in services.indices { services[index].server = servers[services[index].name] }
         return services.flatMap { service in

@@ -30,7 +30,7 @@ struct ServiceOutline: Sendable {
     let fullName: String
     private let value: ComposeValue
     /// The program that was seen to listen in a task; nil before a survey. It replaces the guess from the image's name.
-    var server: Survey.Server?
+    var server: ObservedServer?
 
     /// Returns a setting such as `deploy.replicas`; nil if the file leaves it out.
     subscript(key: String) -> String? { value[at: key]?.string }

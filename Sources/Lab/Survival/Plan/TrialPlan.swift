@@ -105,13 +105,6 @@ struct TrialPlan: Sendable {
         }
     }
 
-    init(services: [ServiceOutline], layout: Layout, options: SurvivalOptions) throws {
-        // Any loss of a node may have the longest outage.
-        try self.init(
-            services: services, layout: layout, only: options.only, hasFormerRelease: options.former != nil,
-            losesNodesOnce: !options.isThorough && options.maxOutage == nil)
-    }
-
     /// Each service meets a reboot, in which its tasks move or wait, and a power failure in the blackout. The leader loses power if its
     /// services have their reboot elsewhere.
     private static func isInQuickPlan(_ trial: Trial, leader: String, tenants: [String: [String]]) -> Bool {

@@ -6,7 +6,7 @@ import Processes
 /// Finds out which services each probe and each health check needs, by cutting one service after the other off from the network.
 struct ProbeDependencies {
     struct Findings {
-        /// Those that fail without their services, each with the other services that it needs.
+        /// The probes that fail without their services, each with the other services that it needs.
         var probes: [Probe] = []
         var blindSpots: [ProbeSearch.BlindSpot] = []
         var checkNeeds: [String: Set<String>] = [:]

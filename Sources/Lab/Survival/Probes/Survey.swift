@@ -21,16 +21,6 @@ struct Survey: Sendable {
         var lateSync: String?
     }
 
-    /// The program that listens in a task.
-    struct Server: Sendable, Equatable {
-        /// Nil for any other program.
-        var database: Database?
-        /// The folder with a database's data; nil if the server does not show it.
-        var folder: String?
-        /// True if that folder outlives the task; nil without a folder.
-        var isInNamedMount: Bool?
-    }
-
     /// The services that keep running.
     var services: [ServiceOutline]
     var probes: [Probe] = []
@@ -40,7 +30,7 @@ struct Survey: Sendable {
     /// For the services that listen inside their networks, true if all their ports speak HTTP.
     var isWebServer: [String: Bool] = [:]
     /// By the names of services.
-    var servers: [String: Server] = [:]
+    var servers: [String: ObservedServer] = [:]
     var stores: [Store] = []
     /// The reasons why databases take no writes, by the names of services.
     var unwritable: [String: String] = [:]

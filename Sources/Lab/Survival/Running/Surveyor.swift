@@ -128,13 +128,13 @@ struct Surveyor {
         let server =
             scan.listeners.first { Database(program: $0.program)?.port == $0.port }
             ?? scan.listeners.first { Database(program: $0.program) != nil }
-        if !scan.listeners.isEmpty { survey.servers[service.name] = Survey.Server() }
+        if !scan.listeners.isEmpty { survey.servers[service.name] = ObservedServer() }
         if let server, let kind = Database(program: server.program) {
             let store = Survey.Store(service: service.name, fullName: service.fullName, kind: kind, port: server.port)
             try await tryWriting(to: store, in: container)
             // MongoDB does not work in the folder of its data.
             let showsFolder = kind != .mongo && server.folder.count > 1
-            survey.servers[service.name] = Survey.Server(database: kind, folder: showsFolder ? server.folder : nil)
+            survey.servers[service.name] = ObservedServer(database: kind, folder: showsFolder ? server.folder : nil)
             survey.isWebServer[service.name] = false
         } else if !ports.isEmpty {
             let web = try await inside.answering(ports, of: container, scheme: .http)

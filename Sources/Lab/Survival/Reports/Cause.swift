@@ -2,12 +2,6 @@ import LabCompose
 
 /// One flaw of a stack, with all harm that it has done.
 struct Cause: Sendable {
-    /// The worst comes first. The raw values are those of the JSON report.
-    enum Kind: String, Sendable, CaseIterable {
-        case lostVolume, sharedVolume, lostWrites, failedCheck, down, failedRelease, blockedUpdate, brokenRelease, outsideData
-        case rolloutOutage, restartOutage, nodeOutage, dependentCheck, killed, missingImage, boundToNode
-    }
-
     /// An observation.
     struct Harm: Sendable {
         /// Nil if the file or the survey shows it.
@@ -17,7 +11,7 @@ struct Cause: Sendable {
         var isIndirect = false
     }
 
-    let kind: Kind
+    let kind: CauseKind
     /// The name of a service or a volume; empty for the whole stack.
     let subject: String
     let place: ComposePlace?

@@ -5,11 +5,11 @@ import LabFile
 struct CauseFinder {
     /// A service has each kind of cause once. Only the loss of a volume belongs to that volume.
     private struct Key: Hashable {
-        let kind: Cause.Kind
+        let kind: CauseKind
         let service: String
         var volume: String?
 
-        init(_ kind: Cause.Kind, of service: String, volume: String? = nil) {
+        init(_ kind: CauseKind, of service: String, volume: String? = nil) {
             self.kind = kind
             self.volume = kind == .lostVolume ? volume : nil
             self.service = self.volume == nil ? service : ""
@@ -35,7 +35,7 @@ struct CauseFinder {
             for symptom in symptoms.joined() where !symptom.isTwin { finder.add(untried: symptom) }
         }
         func rank(_ cause: Cause) -> (Int, Int, String) {
-            (cause.isFatal ? 0 : 1, Cause.Kind.allCases.firstIndex(of: cause.kind) ?? 0, cause.subject)
+            (cause.isFatal ? 0 : 1, CauseKind.allCases.firstIndex(of: cause.kind) ?? 0, cause.subject)
         }
         return finder.causes.values.sorted { rank($0) < rank($1) }
     }
@@ -65,7 +65,7 @@ struct CauseFinder {
             }
         }
         guard report.failsByOutage(result), !result.damages.contains(where: { $0.kind == .down }) else { return }
-        let kinds: [Trial.Kind: Cause.Kind] = [.kill: .restartOutage, .release: .brokenRelease]
+        let kinds: [Trial.Kind: CauseKind] = [.kill: .restartOutage, .release: .brokenRelease]
         let kind = result.trial.node != nil ? .nodeOutage : kinds[result.trial.kind] ?? .rolloutOutage
         note(
             "outage \(result.outageText), past --max-outage", in: result.trial, isFatal: true,
@@ -144,7 +144,7 @@ struct CauseFinder {
         case .failedRelease: return Key(.failedRelease, of: service)
         case .paused: return Key(.brokenRelease, of: service)
         case .down:
-            let kinds: [Trial.Kind: Cause.Kind] = [.release: .brokenRelease, .update: .blockedUpdate, .rollback: .blockedUpdate]
+            let kinds: [Trial.Kind: CauseKind] = [.release: .brokenRelease, .update: .blockedUpdate, .rollback: .blockedUpdate]
             return Key(result.trial.service == service ? kinds[result.trial.kind] ?? .down : .down, of: service)
         case .waiting:
             // It is right for a service with data to wait for them.

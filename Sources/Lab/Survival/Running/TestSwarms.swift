@@ -44,9 +44,9 @@ actor TestSwarms {
     func create(_ count: Int, for queue: SwarmQueue) async {
         guard count > 0 else { return }
         labs.events(.note("Creating \(count.counted("further swarm"))"))
-        // Unpacking the images of more swarms at once would disturb the first trials.
-        let limit = max(1, ProcessInfo.processInfo.activeProcessorCount / 2)
-        try? await forEachConcurrently(Array(0..<count), limit: limit) { _ in await self.createSwarm(for: queue) }
+        await withDiscardingTaskGroup { group in
+            for _ in 0..<count { group.addTask { await self.createSwarm(for: queue) } }
+        }
     }
 
     private func createSwarm(for queue: SwarmQueue) async {

@@ -169,10 +169,10 @@ extension String {
 
 extension Stack {
     /// Returns the name that a volume has on the nodes, which may be a template.
-    func name(ofVolume key: String) -> String { volume(key)?["name"]?.string ?? key }
+    fileprivate func name(ofVolume key: String) -> String { volume(key)?["name"]?.string ?? key }
 
     /// Returns true if all nodes may see the same files in a volume.
-    func isShared(_ name: String) -> Bool {
+    fileprivate func isShared(_ name: String) -> Bool {
         guard let volume = volume(name) else { return false }
         return volume["driver"]?.string ?? "local" != "local" || volume["driver_opts"] != nil
             || volume["external"]?.isFalse == false

@@ -20,7 +20,7 @@ inputs:
     description: Further options of lab run or lab try, separated by spaces
     default: ''
   version:
-    description: The release to install, such as v0.1.0. By default, that of the action, or else the newest
+    description: The tag of the release to install. By default, that of the action, or else the newest unless the runner has Swarmlab
     default: ''
   artifact:
     description: The name of the uploaded artifact. By default, it contains the job, so a second lab in a job needs another
@@ -37,14 +37,16 @@ runs:
       run: |
         release=()
         [[ $VERSION != v[0-9]* ]] || release=("$VERSION")
-        packages=$(mktemp -d)
-        gh release download "${release[@]}" --repo "$REPOSITORY" --dir "$packages" --pattern "*_$(dpkg --print-architecture).deb"
-        sudo apt-get update --quiet
-        sudo apt-get install --yes --quiet "$packages"/*.deb acl
+        if [[ ${#release[@]} != 0 ]] || ! command -v lab >/dev/null; then
+          packages=$(mktemp -d)
+          gh release download "${release[@]}" --repo "$REPOSITORY" --dir "$packages" --pattern "*_$(dpkg --print-architecture).deb"
+          sudo apt-get update --quiet
+          sudo apt-get install --yes --quiet "$packages"/*.deb acl
+        fi
         # The user of this job can use sudo anyway. Debian's libvirt asks polkit, which looks the group up. Ubuntu's relies on the
         # socket's permissions, where the group would only count after another login.
         sudo usermod --append --groups libvirt "$(id -un)"
-        sudo setfacl --modify "user:$(id -u):rw" /run/libvirt/libvirt-sock
+        [[ -w /run/libvirt/libvirt-sock ]] || sudo setfacl --modify "user:$(id -u):rw" /run/libvirt/libvirt-sock
         if [[ -n ${MACHINE_LIGHT:-} ]]; then
           echo "Swarmlab follows MACHINE_LIGHT=$MACHINE_LIGHT"
         else

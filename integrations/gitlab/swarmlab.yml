@@ -1,7 +1,7 @@
 # Runs a lab file, and keeps what explains a failure. For runners with the shell executor on Debian or Ubuntu, whose user can use sudo
 # without a password. The machines are virtual ones if KVM works, and light ones otherwise; MACHINE_LIGHT overrides that.
 #
-#   include: https://raw.githubusercontent.com/swarmlab/swarmlab/v0.1.0/integrations/gitlab/swarmlab.yml
+#   include: https://raw.githubusercontent.com/swarmlab/swarmlab/main/integrations/gitlab/swarmlab.yml
 #   swarm:
 #     extends: .swarmlab
 #     variables: {LAB: cluster.yaml, LAB_OPTIONS: -- go test ./...}
@@ -12,12 +12,15 @@
   variables:
     LAB: lab.yaml
     LAB_OPTIONS: ''
-    SWARMLAB_VERSION: 0.1.0
+    # The release to install, without the v of its tag. By default, the job uses the Swarmlab that the runner has.
+    SWARMLAB_VERSION: ''
     # Several jobs can use the same computer.
     LAB_INSTANCE: job-$CI_JOB_ID
   before_script:
     - |
-      if [ "$(lab --version 2>/dev/null)" != "$SWARMLAB_VERSION" ]; then
+      if [ -z "$SWARMLAB_VERSION" ]; then
+        command -v lab >/dev/null || { echo "Install Swarmlab on this runner, or name a release in SWARMLAB_VERSION" >&2; exit 1; }
+      elif [ "$(lab --version 2>/dev/null)" != "$SWARMLAB_VERSION" ]; then
         packages=$(mktemp -d)
         for name in swarmlab swarmlab-images; do
           curl --fail --location --silent --show-error --output "$packages/$name.deb" \

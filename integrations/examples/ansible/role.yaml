@@ -1,4 +1,4 @@
-# Three servers for site.yml: lab run role.yaml -- ansible-playbook site.yml
+# Three servers for site.yml: lab run role.yaml --allow internet -- ansible-playbook site.yml
 name: role
 defaults: {system: debian-13}
 groups: {leader: , followers: }

@@ -6,6 +6,9 @@ import Processes
 import SwarmSupport
 
 /// Runs the local etcd as a child process. It restarts etcd after a crash, and etcd never outlives swarmd.
+///
+/// etcd's corruption checks stay off, because every value is authenticated. The check at startup delays managers that start together by
+/// 15 s, and the periodic one stops the whole swarm when it finds a difference.
 public actor EtcdProcess {
     public enum Event: Sendable, Equatable {
         /// etcd accepts requests.

@@ -1,6 +1,20 @@
 #!/usr/bin/env python3
 """Searches for differences between swarmd and Docker's Swarm mode. Run it with `make differences`.
 
+Each sequence of commands and API requests runs on a manager and a worker with swarmd, and on two with Docker. After each step, the search
+compares exit status, output, objects, events, and the mounts, routes, DNS responses and neighbours that containers see. Two of five
+sequences also disturb the swarm, and then repair it. While a manager is locked or has no quorum, only results and node states count.
+
+A sequence ends early if an update is stuck, if tasks keep failing, if a command has changed only one swarm, or if the choice of nodes
+decides which tasks end. The search does not see the choice of nodes, larger swarms, the first moment after a program's start, the server
+of a task's `--dns` queries, or anything that needs plugins, IPv6 or SELinux. For standalone containers, it draws only what steps.py has.
+
+A script, such as pitfalls.txt, has to use the search's names, because intended.toml knows no others: the services s1 to s3, the networks
+n1 to n3, the containers ct1 to ct3, the secrets x1 to x3, the configs k1 to k3, and the stacks st and su.
+
+Do not run the tier upgrade at the same time: both use one cache, so a node may pull the images of the former release.
+`make differences CONTROL=1` compares Docker with itself.
+
 Exit status 1 if it finds one that is not in intended.toml, unless a second run shows that only Docker's side is unsteady.
 """
 

@@ -1,4 +1,4 @@
-"""Tries each row of the table in docs/guides/systems.md on each image."""
+"""Tries each feature that docs/guides/systems.md lists on each image."""
 
 import subprocess
 import time
@@ -234,5 +234,5 @@ def test_the_table_of_the_guide_is_what_happens(image: str) -> None:
         trial()
         print(f"{title}: {time.monotonic() - start:.0f} s")
 
-    rows = [[cell.strip() for cell in line.split("|")] for line in GUIDE.read_text().split("\n") if line.endswith("works |")]
-    assert {cells[1]: cells[2 + list(NAMES).index(image)] for cells in rows} == dict.fromkeys(ROWS, "works")
+    listed = GUIDE.read_text().partition("## What works")[2].splitlines()
+    assert {line.removeprefix("* ") for line in listed if line.startswith("* ")} == set(ROWS)

@@ -103,7 +103,8 @@ private struct ServiceTasks {
     /// The number of nodes on which a global service should run.
     private var nodes: Int {
         Dictionary(grouping: tasks, by: \.nodeID).values.count { own in
-            own.contains(where: \.isWanted) || own.max { $0.time < $1.time }?.hasEnded == true
+            guard let last = own.max(by: { $0.time < $1.time }) else { return false }
+            return own.contains(where: \.isWanted) || last.hasEnded && !last.hasLostItsNode
         }
     }
 
@@ -210,6 +211,9 @@ extension SwarmTask {
     package var isWanted: Bool { !hasEnded && ["ready", "running", "complete"].contains(desiredState) }
     /// True if the swarm has found no node for the task.
     package var isBlocked: Bool { status.state == "pending" && status.error?.isEmpty == false && isWanted }
+
+    /// True if the swarm has ended the task because its node has lost a label or a role.
+    fileprivate var hasLostItsNode: Bool { status.error == "assigned node no longer meets constraints" }
 
     /// For how long a task that has ended has existed; nil if it never had a container.
     fileprivate var lifetime: Duration? {

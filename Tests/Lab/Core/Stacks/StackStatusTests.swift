@@ -60,6 +60,17 @@ struct StackStatusTests {
         #expect((message == nil) == isDone)
     }
 
+    @Test(arguments: [("assigned node no longer meets constraints", true), ("No such image: shop:dev", false)])
+    func `a global service needs no task on a node that its constraints exclude`(error: String, isComplete: Bool) {
+        var global = service()
+        global.spec.mode = .init(global: .init())
+        var running = task("running")
+        running.nodeID = "n1"
+        var rejected = task("rejected", desired: "shutdown", error: error)
+        rejected.nodeID = "n2"
+        #expect(StackStatus(services: [global], tasks: [running, rejected]) { _ in nil }.isComplete == isComplete)
+    }
+
     @Test func `a lesson does not call the end of a program an error`() {
         let message = GoalCheck.difference(of: [task("complete", desired: "shutdown")], of: service(), from: .init(name: "web"))
         #expect(message == LessonMessage.ended("web", running: 0, of: 1))

@@ -23,9 +23,10 @@ public struct SwarmVersion: Codable, Sendable, Equatable {
     /// Checks that this swarmd can open a swarm of this version.
     public func requireSupport() throws(UnsupportedVersion) {
         guard number > Self.current.number else { return }
+        // All builds between two releases have the same number.
+        let newer = release == Swarmlab.version ? "a newer build of Swarmlab" : "release \(release) or a later one"
         throw UnsupportedVersion(
-            "the swarmd of this node is too old for the swarm: install release \(release) or a later one, "
-                + "and then \(UnsupportedVersion.remedy)")
+            "the swarmd of this node is too old for the swarm: install \(newer), and then \(UnsupportedVersion.remedy)")
     }
 }
 

@@ -81,7 +81,7 @@ let package = Package(
             name: "MachineCommands",
             dependencies: [
                 "MachineCore", "MachineRegistry", "MachineHost", "MachineModel", "Processes", "GoTemplate", "GoFlags",
-                "SwarmlabVersion",
+                "SwarmlabVersion", "Basics", "IPAddresses",
             ],
             path: "Sources/Machine/Commands", swiftSettings: settings),
         // Machines on libvirt: drivers, templates, disks, networks, provisioning, checkpoints.
@@ -89,7 +89,7 @@ let package = Package(
             name: "MachineCore",
             dependencies: [
                 "MachineRegistry", "MachineFolders", "MachineHost", "MachineModel", "Migration", "Libvirt", "DockerAPI",
-                "DockerAPIClient", "IPAddresses", "NameService", "Processes", "GoFlags", "GoTemplate",
+                "DockerAPIClient", "IPAddresses", "NameService", "Processes", "GoFlags", "GoTemplate", "Basics", "PortProbing",
                 .product(name: "X509", package: "swift-certificates"), .product(name: "CryptoExtras", package: "swift-crypto"),
             ] + crypto + nio + logging,
             path: "Sources/Machine/Core", resources: scripts, swiftSettings: settings),
@@ -97,14 +97,16 @@ let package = Package(
         .target(
             name: "MachineRegistry",
             dependencies: [
-                "MachineHost", "MachineModel", "DockerAPI", "Processes", .product(name: "NIOHTTP1", package: "swift-nio"),
+                "MachineHost", "MachineModel", "DockerAPI", "Processes", "Basics", "PortProbing",
+                .product(name: "NIOHTTP1", package: "swift-nio"),
             ] + crypto + nio,
             path: "Sources/Machine/Registry", resources: scripts, swiftSettings: settings),
         // The SFTP server behind shared folders.
         .target(name: "MachineFolders", dependencies: nio, path: "Sources/Machine/Folders", swiftSettings: settings),
         // Files and processes on the host: the store, the image cache, locks. Knows nothing of libvirt's API.
         .target(
-            name: "MachineHost", dependencies: ["MachineModel", "DockerAPI", "Processes"] + crypto, path: "Sources/Machine/Host",
+            name: "MachineHost", dependencies: ["MachineModel", "DockerAPI", "Processes", "Basics"] + crypto,
+            path: "Sources/Machine/Host",
             swiftSettings: settings),
         // Errors, names, requests for machines, and their stored configuration.
         .target(
@@ -127,7 +129,7 @@ let package = Package(
             name: "LabCommands",
             dependencies: [
                 "LabPage", "LabClasses", "LabSurvival", "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore",
-                "MachineHost", "MachineModel", "GoFlags", "Processes", "SwarmlabVersion",
+                "MachineHost", "MachineModel", "GoFlags", "Processes", "SwarmlabVersion", "Basics",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ],
             path: "Sources/Lab/Commands", swiftSettings: settings),
@@ -135,7 +137,7 @@ let package = Package(
         .target(
             name: "LabPage",
             dependencies: [
-                "LabClasses", "LabCore", "LabFile", "MachineHost", "DockerAPI", "Processes",
+                "LabClasses", "LabCore", "LabFile", "MachineHost", "DockerAPI", "Processes", "HTTPFraming",
                 .product(name: "NIOHTTP1", package: "swift-nio"), .product(name: "NIOWebSocket", package: "swift-nio"),
             ] + crypto + nio + tls,
             path: "Sources/Lab/Page", swiftSettings: settings),
@@ -144,6 +146,7 @@ let package = Package(
             name: "LabClasses",
             dependencies: [
                 "LabCore", "LabHosts", "LabFile", "MachineCore", "MachineRegistry", "MachineHost", "MachineModel", "Processes",
+                "Basics", "PortProbing",
                 .product(name: "SwiftCSV", package: "SwiftCSV"),
             ] + crypto + nio,
             path: "Sources/Lab/Classes", resources: scripts, swiftSettings: settings),
@@ -152,7 +155,7 @@ let package = Package(
             name: "LabSurvival",
             dependencies: [
                 "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore", "MachineHost", "MachineModel", "DockerAPI",
-                "Processes", .product(name: "NIOHTTP1", package: "swift-nio"),
+                "Processes", "Basics", .product(name: "NIOHTTP1", package: "swift-nio"),
             ] + crypto + nio + tls + yaml,
             path: "Sources/Lab/Survival", resources: scripts, swiftSettings: settings),
         // Labs on machines: their life cycle, steps, faults, checkpoints and lessons.
@@ -160,14 +163,14 @@ let package = Package(
             name: "LabCore",
             dependencies: [
                 "LabCompose", "LabFile", "MachineCore", "MachineRegistry", "MachineHost", "MachineModel", "Libvirt", "DockerAPI",
-                "DockerAPIClient", "IPAddresses", "Processes", "CSystemCalls",
+                "DockerAPIClient", "IPAddresses", "Processes", "CSystemCalls", "Basics",
             ]
                 + crypto + yaml + nio + tls,
             path: "Sources/Lab/Core", resources: scripts, swiftSettings: settings),
         // Other computers, through SSH.
         .target(
             name: "LabHosts",
-            dependencies: ["LabFile", "MachineRegistry", "MachineHost", "MachineModel", "Processes"] + crypto + yaml,
+            dependencies: ["LabFile", "MachineRegistry", "MachineHost", "MachineModel", "Processes", "Basics"] + crypto + yaml,
             path: "Sources/Lab/Hosts",
             resources: scripts, swiftSettings: settings),
         // Compose files, converted to stacks.
@@ -176,7 +179,8 @@ let package = Package(
             swiftSettings: settings),
         // The lab file and its meaning: machines, steps, kinds of faults and of expectations. Touches no machine.
         .target(
-            name: "LabFile", dependencies: ["MachineModel", "Processes"] + yaml, path: "Sources/Lab/File", resources: scripts,
+            name: "LabFile", dependencies: ["MachineModel", "Processes", "Basics", "IPAddresses"] + yaml,
+            path: "Sources/Lab/File", resources: scripts,
             swiftSettings: settings, linkerSettings: [.linkedLibrary("_FoundationICU")]),
 
         // MARK: swarmd — the orchestrator in every machine
@@ -194,14 +198,14 @@ let package = Package(
             name: "SwarmNodeRuntime",
             dependencies: [
                 "SwarmManager", "SwarmAgent", "SwarmGateway", "SwarmSupport", "Netlink", "DockerAPI", "IPAddresses", "SwarmModel",
-                "SwarmRPC", "SwarmSecurity", "SwarmStore", "NFTables", "Processes",
+                "SwarmRPC", "SwarmSecurity", "SwarmStore", "NFTables", "Processes", "Basics", "HTTPFraming", "PortProbing",
             ] + nio + logging,
             path: "Sources/Swarmd/Node", swiftSettings: settings),
         // The Docker Engine API: serves the swarm's endpoints, proxies the others to the engine.
         .target(
             name: "SwarmGateway",
             dependencies: [
-                "DockerAPI", "DockerAPIClient", "DockerAPIServer", "SwarmModel", "SwarmSupport", "IPAddresses",
+                "DockerAPI", "DockerAPIClient", "DockerAPIServer", "SwarmModel", "SwarmSupport", "IPAddresses", "HTTPFraming",
                 .product(name: "NIOHTTP1", package: "swift-nio"),
             ] + nio + tls + logging,
             path: "Sources/Swarmd/Gateway", swiftSettings: settings),
@@ -209,7 +213,7 @@ let package = Package(
             name: "SwarmManager",
             dependencies: [
                 "Orchestration", "SwarmStore", "SwarmSecurity", "SwarmModel", "SwarmRPC", "SwarmSupport", "DockerAPI",
-                "IPAddresses", .product(name: "AsyncAlgorithms", package: "swift-async-algorithms"),
+                "IPAddresses", "PortProbing", .product(name: "AsyncAlgorithms", package: "swift-async-algorithms"),
             ] + logging,
             path: "Sources/Swarmd/Manager", swiftSettings: settings),
         // Scheduling, reconciliation and updates, as pure functions.
@@ -232,7 +236,7 @@ let package = Package(
             name: "SwarmAgent",
             dependencies: [
                 "DockerAPIClient", "SwarmSecurity", "SwarmModel", "SwarmRPC", "SwarmSupport", "NameService", "Netlink",
-                "NFTables", "GoTemplate", "CMount", "CSystemCalls", "DockerAPI", "IPAddresses", "Processes",
+                "NFTables", "GoTemplate", "CMount", "CSystemCalls", "DockerAPI", "IPAddresses", "Processes", "Basics",
                 .product(name: "NIOHTTP1", package: "swift-nio"),
             ] + nio + logging,
             path: "Sources/Swarmd/Agent", resources: scripts, swiftSettings: settings),
@@ -271,7 +275,7 @@ let package = Package(
             name: "swarm",
             dependencies: [
                 "ClassicManager", "DockerAPI", "GoFlags", "GoTemplate", "IPAddresses", "Processes", "ClassicDiscovery",
-                "ClassicScheduling", "DockerAPIClient", "DockerAPIServer",
+                "ClassicScheduling", "DockerAPIClient", "DockerAPIServer", "Basics",
             ] + nio + logging,
             path: "Sources/Classic/Program", swiftSettings: settings, linkerSettings: standalone(foundationEssentials)),
         // The Docker Engine API of the whole cluster.
@@ -279,6 +283,7 @@ let package = Package(
             name: "ClassicManager",
             dependencies: [
                 "ClassicDiscovery", "ClassicScheduling", "DockerAPI", "DockerAPIClient", "DockerAPIServer", "IPAddresses",
+                "Basics", "HTTPFraming",
             ]
                 + nio + tls + logging,
             path: "Sources/Classic/Manager", swiftSettings: settings),
@@ -298,7 +303,7 @@ let package = Package(
         .target(
             name: "DockerAPIServer",
             dependencies: [
-                "DockerAPI", "DockerAPIClient", .product(name: "NIOTLS", package: "swift-nio"),
+                "DockerAPI", "DockerAPIClient", "HTTPFraming", .product(name: "NIOTLS", package: "swift-nio"),
                 .product(name: "NIOConcurrencyHelpers", package: "swift-nio"),
             ] + nio + tls,
             path: "Sources/Shared/DockerAPIServer", swiftSettings: settings),
@@ -322,6 +327,15 @@ let package = Package(
         .target(
             name: "NameService", dependencies: ["IPAddresses"] + nio + logging, path: "Sources/Shared/NameService",
             swiftSettings: settings),
+        // Heads and bodies of HTTP/1 messages, parsed and edited without changing their other bytes.
+        .target(
+            name: "HTTPFraming", dependencies: [.product(name: "NIOCore", package: "swift-nio")],
+            path: "Sources/Shared/HTTPFraming",
+            swiftSettings: settings),
+        .target(
+            name: "PortProbing", dependencies: ["IPAddresses"] + nio, path: "Sources/Shared/PortProbing", swiftSettings: settings),
+        // Concurrent mapping, locks and durations.
+        .target(name: "Basics", path: "Sources/Shared/Basics", swiftSettings: settings),
         .target(name: "IPAddresses", path: "Sources/Shared/IPAddresses", swiftSettings: settings),
         .target(name: "SwarmlabVersion", path: "Sources/Shared/Version", swiftSettings: settings),
 
@@ -339,7 +353,7 @@ let package = Package(
             name: "MachineCoreTests",
             dependencies: [
                 "Checkout", "TestRequirements", "MachineCore", "MachineRegistry", "MachineFolders", "MachineHost", "MachineModel",
-                "Migration", "Processes", "SeededRandom", "IPAddresses", "Libvirt",
+                "Migration", "Processes", "SeededRandom", "IPAddresses", "Libvirt", "Basics",
                 .product(name: "Crypto", package: "swift-crypto"), .product(name: "NIOCore", package: "swift-nio"),
             ],
             path: "Tests/Machine/Core", exclude: ["Recorded"],
@@ -368,7 +382,7 @@ let package = Package(
             name: "LabCoreTests",
             dependencies: [
                 "Checkout", "LabFakes", "SeededRandom", "LabCore", "LabFile", "MachineHost", "MachineModel", "DockerAPI",
-                "Processes",
+                "Processes", "Basics",
             ],
             path: "Tests/Lab/Core", exclude: ["Recorded"], swiftSettings: settings),
         .testTarget(
@@ -393,6 +407,7 @@ let package = Package(
             name: "SwarmGatewayTests",
             dependencies: [
                 "Checkout", "SeededRandom", "SwarmGateway", "SwarmModel", "DockerAPI", "DockerAPIServer", "IPAddresses",
+                "HTTPFraming",
             ],
             path: "Tests/Swarmd/Gateway",
             swiftSettings: settings),
@@ -459,6 +474,7 @@ let package = Package(
         .testTarget(
             name: "NameServiceTests", dependencies: ["SeededRandom", "NameService", "IPAddresses"] + nio,
             path: "Tests/Shared/NameService", swiftSettings: settings),
+        .testTarget(name: "BasicsTests", dependencies: ["Basics"], path: "Tests/Shared/Basics", swiftSettings: settings),
         .testTarget(name: "GoFlagsTests", dependencies: ["GoFlags"], path: "Tests/Shared/GoFlags", swiftSettings: settings),
         .testTarget(
             name: "ProcessesTests", dependencies: ["Processes"], path: "Tests/Shared/Processes", swiftSettings: settings),

@@ -1,3 +1,4 @@
+import Basics
 import GoFlags
 import Logging
 import NIOCore

@@ -1,3 +1,4 @@
+import Basics
 import ClassicDiscovery
 import GoFlags
 import IPAddresses

@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import LabFile
 import LabHosts
@@ -74,18 +75,18 @@ public struct ClassDirector: Sendable {
     /// - Returns: the reasons of the hosts that have failed.
     public func checkOnceMore() async -> [String] {
         let names = plan.hosts.map(\.name).filter { name in plan.students.contains { $0.host == name } }
-        let results = await HostConnection.all(names) { [self] name in
+        let results = await resultsConcurrently(names) { [self] name in
             let host = try host(name)
             try await host.connection?.open(asks: false)
             try await host.checkOnceMore(plan.name)
         }
-        return results.compactMap { if case .failure(let error) = $0 { "\(error)" } else { nil } }
+        return results.compactMap(\.failure).map { "\($0)" }
     }
 
     /// In the order of the plan.
     private func ask() async -> [Report] {
         let names = plan.hosts.map(\.name)
-        let answers = await HostConnection.all(names) { [self] name in
+        let answers = await resultsConcurrently(names) { [self] name in
             let host = try host(name)
             try await host.connection?.open(asks: false)
             return try await host.status(of: plan.name)

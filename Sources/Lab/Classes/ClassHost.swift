@@ -4,6 +4,7 @@ import LabFile
 import LabHosts
 import MachineCore
 import MachineHost
+import PortProbing
 import Processes
 
 /// A computer with labs of a class: another one, through SSH, or this one.
@@ -138,18 +139,22 @@ public struct ClassHost: Sendable {
 }
 
 extension ClassPlan.Host {
+    /// Returns the port at which students reach the services of their labs; nil if a free one is chosen.
+    public static func servicePort(besides pagePort: Int) -> Int? { pagePort < 64536 ? pagePort + 1000 : nil }
+
     /// Connects to the students' address from this computer.
     ///
     /// - Returns: the reason and a remedy if that fails.
     public func problemOfAddress() async -> String? {
         guard let parts = URLComponents(string: address), let host = parts.host, let port = parts.port else { return nil }
-        let opening = name == "localhost" ? HostFirewall.current.opening(port: port) : nil
+        let ports = [port, Self.servicePort(besides: port)].compactMap(\.self)
+        let opening = name == "localhost" ? HostFirewall.current.opening(ports: ports) : nil
         guard await !TCPProbe.connects(host: host.trimmingCharacters(in: ["[", "]"]), port: port, timeout: .seconds(5)) else {
             // A firewall lets this computer's own connections pass.
             return opening.map { "students may not reach \(address), because this computer has a firewall. To open it: \($0)" }
         }
         return
-            "\(address) does not answer from this computer, so students may not reach it either. Open port \(port) in the firewall of "
-            + "\(name) (sudo ufw allow \(port)/tcp) and of its provider, or repeat the command with the right --address"
+            "\(address) does not answer from this computer, so students may not reach it either. Open the firewall of \(name) "
+            + "(\(HostFirewall.openingWithUFW(ports: ports))) and that of its provider, or repeat the command with the right --address"
     }
 }

@@ -99,7 +99,7 @@ struct HostChoice {
         let instance = instance.map { "--instance \($0)" } ?? ""
         // Also after an interruption.
         let up = try await Task { try await connection.run("LAB_HOST=localhost lab ls -q \(instance)") }.value
-        try places.set(up.split(separator: "\n").contains(Substring(lab)) ? connection.host : nil, of: key(lab))
+        try await places.set(up.split(separator: "\n").contains(Substring(lab)) ? connection.host : nil, of: key(lab))
     }
 }
 

@@ -128,22 +128,6 @@ public struct HostConnection: Sendable {
         _ = try await Command("ssh", sharing + ["-O", "exit"] + host.destination).run()
     }
 
-    /// Does something with all hosts at once.
-    ///
-    /// - Returns: the results in the order of the hosts.
-    public static func all<Host: Sendable, Value: Sendable>(
-        _ hosts: [Host], _ body: @escaping @Sendable (Host) async throws -> Value
-    ) async -> [Result<Value, any Error>] {
-        await withTaskGroup(of: (Int, Result<Value, any Error>).self) { group in
-            for (index, host) in hosts.enumerated() {
-                group.addTask {
-                    do { return (index, .success(try await body(host))) } catch { return (index, .failure(error)) }
-                }
-            }
-            return await group.reduce(into: []) { $0.append($1) }.sorted { $0.0 < $1.0 }.map(\.1)
-        }
-    }
-
     // MARK: Commands
 
     /// Returns a command that runs a shell script on the host.

@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import LabFile
 import Processes
@@ -45,7 +46,7 @@ public struct HostReport: Sendable, Equatable {
     public static func ask(
         _ hosts: [RemoteHost], environment: [String: String]
     ) async -> [(host: RemoteHost, answer: Result<HostReport, any Error>)] {
-        let answers = await HostConnection.all(hosts) { host in
+        let answers = await resultsConcurrently(hosts) { host in
             let connection = HostConnection(host, environment: environment)
             try await connection.open(asks: false)
             return try await ask(connection)

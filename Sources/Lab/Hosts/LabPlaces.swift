@@ -1,4 +1,6 @@
+import Basics
 import Foundation
+import MachineHost
 
 /// The hosts on which labs were created from this computer, in `<store>/hosts.json`.
 public struct LabPlaces: Sendable {
@@ -18,17 +20,19 @@ public struct LabPlaces: Sendable {
     public var hosts: [RemoteHost] { Set(all().values).sorted().compactMap(RemoteHost.init) }
 
     /// - Parameter host: nil after the lab was removed.
-    public func set(_ host: RemoteHost?, of lab: String) throws { try change { $0[lab] = host?.description } }
+    public func set(_ host: RemoteHost?, of lab: String) async throws {
+        try await change { $0[lab] = host?.description }
+    }
 
     /// Forgets the labs of a host.
-    public func forget(_ host: RemoteHost) throws { try change { $0 = $0.filter { $0.value != host.description } } }
+    public func forget(_ host: RemoteHost) async throws {
+        try await change { $0 = $0.filter { $0.value != host.description } }
+    }
 
-    private func change(_ body: (inout [String: String]) -> Void) throws {
-        try FileManager.default.createDirectory(
-            at: file.deletingLastPathComponent(), withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
-        let descriptor = open(lock.path, O_CREAT | O_RDWR | O_CLOEXEC, 0o600)
-        defer { close(descriptor) }
-        flock(descriptor, LOCK_EX)
+    private func change(_ body: (inout [String: String]) -> Void) async throws {
+        // A lab that was interrupted has its place, too.
+        let held = try await uninterrupted { [lock] in try await FileLock.acquire(lock) }
+        defer { held.release() }
         let old = all()
         var places = old
         body(&places)

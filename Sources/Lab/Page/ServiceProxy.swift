@@ -50,7 +50,7 @@ actor ServiceProxy {
             }
         }
         let server: NIOAsyncChannel<Connection, Never>
-        do { server = try await listen(on: pagePort.flatMap { $0 < 64536 ? $0 + 1000 : nil } ?? 0) } catch {
+        do { server = try await listen(on: pagePort.flatMap(ClassPlan.Host.servicePort) ?? 0) } catch {
             server = try await listen(on: 0)
         }
         let port = server.channel.localAddress?.port ?? 0

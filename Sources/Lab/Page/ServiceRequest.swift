@@ -1,3 +1,6 @@
+import HTTPFraming
+import NIOCore
+
 /// The first request of a connection to the ``ServiceProxy``.
 struct ServiceRequest {
     struct Target: Equatable, CustomStringConvertible {
@@ -10,7 +13,9 @@ struct ServiceRequest {
             guard let match = text.wholeMatch(of: #/([0-9a-f]+)\/([A-Za-z0-9.-]+)\/([0-9]+)/#), let port = UInt16(match.3) else {
                 return nil
             }
-            (key, machine, self.port) = (String(match.1), String(match.2), Int(port))
+            key = String(match.1)
+            machine = String(match.2)
+            self.port = Int(port)
         }
 
         var description: String { "\(key)/\(machine)/\(port)" }
@@ -23,34 +28,32 @@ struct ServiceRequest {
     private(set) var forwarded: [UInt8] = []
 
     static let cookie = "lab_service"
-    private static let headEnd = Array("\r\n\r\n".utf8)
 
-    static func needsMore(_ bytes: [UInt8]) -> Bool { bytes.count < 64 << 10 && !bytes.contains(headEnd) }
+    static func needsMore(_ bytes: [UInt8]) -> Bool { bytes.count < 64 << 10 && HeadScanner.endOfHead(in: bytes) == nil }
 
-    /// Returns nil for a request without a target.
+    /// Returns nil for a request that is malformed or has no target.
     init?(_ bytes: [UInt8]) {
-        guard let end = bytes.firstRange(of: Self.headEnd) else { return nil }
-        var lines = String(decoding: bytes[..<end.lowerBound], as: UTF8.self).split(separator: "\r\n")
-        func values(_ name: String) -> [Substring] {
-            lines.filter { $0.lowercased().hasPrefix("\(name):") }.map { $0.dropFirst(name.count + 1) }
+        guard let end = HeadScanner.endOfHead(in: bytes), let (line, fields) = try? HeadParser.parse(bytes[..<end]) else {
+            return nil
         }
         // A worker of one service would stay, and see the requests for all others.
-        guard values("service-worker").isEmpty else { return nil }
-        if let match = lines.first?.prefixMatch(of: #/GET \/\.lab\/([^\/]+\/[^\/]+\/[0-9]+)[\/\\]*([!-~]*) /#) {
+        guard fields["service-worker"] == nil else { return nil }
+        if let match = line.prefixMatch(of: #/GET \/\.lab\/([^\/]+\/[^\/]+\/[0-9]+)[\/\\]*([!-~]*) /#) {
             guard let target = Target(match.1) else { return nil }
-            (self.target, redirection) = (target, "/\(match.2)")
+            self.target = target
+            redirection = "/\(match.2)"
             return
         }
-        let cookies = values("cookie").flatMap { $0.split(separator: ";") }.map { $0.trimmingPrefix(" ") }
+        let cookies = fields.values("cookie").flatMap { $0.split(separator: ";") }.map { $0.trimmingPrefix(" ") }
         let prefix = "\(Self.cookie)="
         guard let target = cookies.first(where: { $0.hasPrefix(prefix) }).flatMap({ Target($0.dropFirst(prefix.count)) }) else {
             return nil
         }
         self.target = target
-        let (others, isUpgrade) = (cookies.filter { !$0.hasPrefix(prefix) }, !values("upgrade").isEmpty)
-        lines.removeAll { line in ["cookie:", "connection:"].contains(where: line.lowercased().hasPrefix) }
-        if !others.isEmpty { lines.append("Cookie: \(others.joined(separator: "; "))") }
-        lines.append(isUpgrade ? "Connection: Upgrade" : "Connection: close")
-        forwarded = Array(lines.joined(separator: "\r\n").utf8) + bytes[end.lowerBound...]
+        var head = HeadEditor.dropping(["cookie"], from: ByteBuffer(bytes: bytes[..<end]))
+        let others = cookies.filter { !$0.hasPrefix(prefix) }
+        if !others.isEmpty { head = HeadEditor.set("Cookie", to: others.joined(separator: "; "), in: head) }
+        head = HeadEditor.set("Connection", to: fields["upgrade"] == nil ? "close" : "Upgrade", in: head)
+        forwarded = Array(head.readableBytesView) + bytes[end...]
     }
 }

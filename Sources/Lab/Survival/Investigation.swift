@@ -1,3 +1,4 @@
+import Basics
 import LabCompose
 
 /// Searches remedies for the symptoms that trials have shown, and proves them together.
@@ -10,9 +11,10 @@ struct Investigation: Sendable {
     func advise(_ report: inout SurvivalReport) async {
         let results = report.results
         let symptoms = Symptom.all(in: results, twins: plan.twins, survey: survey)
-        let proposals = await resultsBeforeCancellation(of: symptoms) { own in
+        let found = try? await mapConcurrently(symptoms, afterFailure: .cancelOthers) { own in
             try await Proposal.all(for: own) { try await pool.run([$0], with: $1)[0] }
-        }.flatMap(\.self)
+        }
+        guard let proposals = found?.flatMap(\.self) else { return }
 
         var check = OverrideCheck(baseline: results, twins: plan.twins, tolerance: survey.requestTimeout * 2.5, run: pool.run)
         guard let outcome = try? await check.check(proposals), !Task.isCancelled else { return }

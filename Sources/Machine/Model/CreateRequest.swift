@@ -29,7 +29,7 @@ public struct CreateRequest: Sendable {
     /// An existing libvirt network; nil selects the lab network, which is created on first use.
     public var network: String?
     /// The lab network's subnet, including the host's address.
-    public var cidr: IPv4Subnet?
+    public var cidr: MachineSubnet?
     /// The machine's address; nil reserves the lowest free one.
     public var address: String?
     /// Addresses that machines which do not exist yet will ask for.

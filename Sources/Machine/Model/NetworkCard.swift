@@ -1,4 +1,5 @@
 import Foundation
+import IPAddresses
 
 /// A further network card of a machine. Machines of one store whose cards have the same subnet are in one ``PrivateNetwork``.
 public struct NetworkCard: Sendable, Equatable, Codable {
@@ -18,15 +19,17 @@ public struct NetworkCard: Sendable, Equatable, Codable {
     public static let mtus = 576...9000
 
     public init(subnet text: String, mtu: Int? = nil, address: String? = nil) throws(MachineError) {
-        let subnet: IPv4Subnet
-        do { subnet = try IPv4Subnet(text, networkAddressMeansFirstHost: true) } catch { throw .failed(error.description) }
-        (subnetText, self.mtu, self.address) = (subnet.networkText, mtu ?? 1500, address)
+        let subnet: MachineSubnet
+        do { subnet = try MachineSubnet(text, networkAddressMeansFirstHost: true) } catch { throw .failed(error.description) }
+        subnetText = subnet.block.description
+        self.mtu = mtu ?? 1500
+        self.address = address
         guard Self.mtus.contains(self.mtu) else {
             throw .failed("the MTU \(self.mtu) is not between \(Self.mtus.lowerBound) and \(Self.mtus.upperBound)")
         }
         // Elsewhere, `10.10.0.5/24` means a card's own address.
         let written = String(text.prefix { $0 != "/" })
-        if address == nil, written != IPv4Subnet.text(subnet.network) { self.address = written }
+        if address == nil, written != IPv4Address(subnet.block.base).description { self.address = written }
         if let address = self.address, !self.subnet.canHold(address) {
             throw .failed("\(address.printable) is not an assignable address in \(subnetText)")
         }
@@ -49,23 +52,23 @@ public struct NetworkCard: Sendable, Equatable, Codable {
     }
 
     /// This computer has no address in the subnet.
-    public var subnet: IPv4Subnet {
-        let parsed = (try? IPv4Subnet(subnetText, networkAddressMeansFirstHost: true)) ?? IPv4Subnet.standard
-        return IPv4Subnet(host: parsed.network, prefix: parsed.prefix)
+    public var subnet: MachineSubnet {
+        let parsed = (try? MachineSubnet(subnetText, networkAddressMeansFirstHost: true)) ?? MachineSubnet.standard
+        return MachineSubnet(gateway: IPv4Address(parsed.block.base), length: parsed.block.length)
     }
 
     /// Differs from the MAC addresses of the lab network in its third byte.
-    package var mac: String { "52:54:01" + IPv4Subnet.mac(for: address.flatMap(IPv4Subnet.number) ?? 0).dropFirst(8) }
+    package var mac: String { "52:54:01" + (IPv4Address(address ?? "") ?? IPv4Address(0)).machineMAC.dropFirst(8) }
 
     /// Returns the reason why one machine cannot have these cards; nil if it can.
     ///
     /// - Parameter first: the subnet of its first card, if it is known.
-    public static func problem(with cards: [NetworkCard], besides first: IPv4Subnet?) -> String? {
+    public static func problem(with cards: [NetworkCard], besides first: MachineSubnet?) -> String? {
         guard cards.count <= maxCount else { return "a machine can have at most \(maxCount) further networks" }
-        let subnets = [first].compactMap(\.self) + cards.map(\.subnet)
+        let subnets = [first?.block].compactMap(\.self) + cards.map(\.subnet.block)
         for (index, subnet) in subnets.enumerated() {
             guard let other = subnets[..<index].first(where: subnet.overlaps) else { continue }
-            return "the subnets \(other.networkText) and \(subnet.networkText) overlap: choose another one"
+            return "the subnets \(other) and \(subnet) overlap: choose another one"
         }
         return nil
     }

@@ -26,8 +26,7 @@ public enum UserData: Sendable, Equatable {
         }
         // cloud-init unpacks gzip.
         if data.starts(with: [0x1F, 0x8B]) { return data }
-        let isWide = data.starts(with: [0xFF, 0xFE]) || data.starts(with: [0xFE, 0xFF])
-        guard let decoded = String(data: data, encoding: isWide ? .utf16 : .utf8) else {
+        guard let decoded = String(fileContent: data) else {
             throw .failed("the user data are not text in UTF-8: save them in that encoding")
         }
         let text = decoded.trimmingPrefix("\u{feff}").replacing("\r\n", with: "\n").drop(while: \.isWhitespace)

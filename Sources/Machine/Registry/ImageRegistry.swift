@@ -1,6 +1,8 @@
+import Basics
 import Foundation
 import MachineHost
 import MachineModel
+import PortProbing
 import Processes
 
 /// Starts and stops the registry of a lab network (``RegistryServer``), which the machines' engines use as a mirror of Docker Hub.

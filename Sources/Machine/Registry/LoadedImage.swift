@@ -1,3 +1,4 @@
+import DockerAPI
 import Foundation
 
 /// An image from this computer in the registry of the machines.
@@ -27,31 +28,20 @@ public struct LoadedImage: Sendable, Equatable {
     public func hasID(_ other: String) -> Bool { other == id || other == digest }
 
     /// Returns a name with the tag `latest` if it has none.
-    public static func tagged(_ name: String) -> String { name.hasSuffix(":\(tag(of: name))") ? name : "\(name):latest" }
+    public static func tagged(_ name: String) -> String { ImageReference(name).version == nil ? "\(name):latest" : name }
 
     /// The host name that begins an image's name; nil for Docker Hub.
-    static func registry(of name: String) -> String? {
-        guard let slash = name.firstIndex(of: "/") else { return nil }
-        let first = String(name[..<slash])
-        let isHost = first.contains(".") || first.contains(":") || first == "localhost"
-        return isHost && !["docker.io", "index.docker.io"].contains(first) ? first : nil
-    }
+    static func registry(of name: String) -> String? { ImageReference(name).registry }
 
     /// The path of the image in the registry.
     static func repository(of name: String) -> String {
         // Podman calls an image `localhost/shop` that was built as `shop`.
-        let name = String(name.trimmingPrefix("localhost/"))
-        var path = name
-        for prefix in ["docker.io/", "index.docker.io/"] where path.hasPrefix(prefix) { path.removeFirst(prefix.count) }
-        let tagStart = path[(path.lastIndex(of: "/") ?? path.startIndex)...].firstIndex(of: ":")
-        path = String(path[..<(tagStart ?? path.endIndex)])
+        let reference = ImageReference(String(name.trimmingPrefix("localhost/")))
+        let path = reference.shortRepository
         // Engines would ask the registry that a path begins with, and a path has no colon, as that of a port.
-        if registry(of: name) != nil { return "loaded/" + path.replacing(":", with: "_") }
+        if reference.registry != nil { return "loaded/" + path.replacing(":", with: "_") }
         return path.contains("/") ? path : "library/\(path)"
     }
 
-    static func tag(of name: String) -> String {
-        let last = name[(name.lastIndex(of: "/") ?? name.startIndex)...]
-        return last.firstIndex(of: ":").map { String(last[last.index(after: $0)...]) } ?? "latest"
-    }
+    static func tag(of name: String) -> String { ImageReference(name).version ?? "latest" }
 }

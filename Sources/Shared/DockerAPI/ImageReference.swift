@@ -22,7 +22,23 @@ public struct ImageReference: Sendable, Hashable {
         }
     }
 
-    private static func split(_ text: Substring) -> (repository: String, tag: String?) {
+    /// The host, with its port, that begins the repository; nil for Docker Hub.
+    public var registry: String? { domain.flatMap { Self.hubDomains.contains($0) ? nil : $0 } }
+
+    /// The repository without the name of Docker Hub, which a reference may begin with.
+    public var shortRepository: String {
+        guard let domain, Self.hubDomains.contains(domain) else { return repository }
+        return String(repository.dropFirst(domain.count + 1))
+    }
+
+    private static let hubDomains = ["docker.io", "index.docker.io"]
+
+    private var domain: String? {
+        guard let slash = repository.firstIndex(of: "/"), Self.isDomain(repository[..<slash]) else { return nil }
+        return String(repository[..<slash])
+    }
+
+    static func split(_ text: Substring) -> (repository: String, tag: String?) {
         // A colon before the last slash belongs to the registry's port.
         let last = text.lastIndex(of: "/") ?? text.startIndex
         guard let colon = text[last...].lastIndex(of: ":") else { return (String(text), nil) }

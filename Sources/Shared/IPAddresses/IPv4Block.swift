@@ -35,6 +35,8 @@ public struct IPv4Block: Sendable, Hashable, Comparable, CustomStringConvertible
     /// The last address, in host byte order.
     public var last: UInt32 { base | ~Self.mask(length) }
 
+    public var netmask: IPv4Address { IPv4Address(Self.mask(length)) }
+
     public var count: Int { 1 << (32 - length) }
 
     public func contains(_ address: IPv4Address) -> Bool { (base...last).contains(address.number) }
@@ -70,6 +72,12 @@ public struct IPv4Address: Sendable, Hashable, Comparable, CustomStringConvertib
     public init?(cidr text: String) {
         guard let (address, _) = IPv4Block.parse(text) else { return nil }
         self = address
+    }
+
+    /// True for unicast addresses except loopback and 0.0.0.0/8.
+    public var isHostAddress: Bool {
+        let first = number >> 24
+        return first != 0 && first != 127 && first < 224
     }
 
     public static func < (left: IPv4Address, right: IPv4Address) -> Bool { left.number < right.number }

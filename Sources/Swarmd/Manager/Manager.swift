@@ -6,6 +6,7 @@ import Logging
 import NIOCore
 import NIOPosix
 import NIOSSL
+import PortProbing
 import SwarmModel
 import SwarmRPC
 import SwarmSecurity
@@ -59,7 +60,7 @@ public struct Manager: Sendable {
             services: [
                 certificates,
                 MembershipService(objects: objects, members: members, view: view, now: now, storePeers: storePeers) {
-                    await PortState.best(of: [$0], group: group) == .blocked
+                    await TCPProbe.bestState(of: [$0], group: group) == .blocked
                 },
                 DispatcherService(
                     leaderTerm: leaderTerm, view: view, control: control, authorization: authorization, warnings: warnings,

@@ -1,6 +1,7 @@
 import Glibc
 import IPAddresses
 import NIOCore
+import PortProbing
 import SwarmRPC
 
 /// Finds out whether a firewall would keep a worker out of Docker's gossip, from which Docker's nodes learn each other's tasks.
@@ -24,7 +25,7 @@ struct GossipProbe {
 
     init(group: any EventLoopGroup) {
         self.init { addresses in
-            await PortState.best(of: addresses, group: group) != .blocked
+            await TCPProbe.bestState(of: addresses, group: group) != .blocked
         } answersUDP: { addresses in
             for address in addresses where await Self.refusesDatagram(address) { return true }
             return false

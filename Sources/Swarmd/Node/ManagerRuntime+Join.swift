@@ -2,6 +2,7 @@ import DockerAPI
 import GRPCCore
 import IPAddresses
 import NIOCore
+import PortProbing
 import SwarmModel
 import SwarmRPC
 import SwarmSecurity
@@ -79,7 +80,7 @@ extension ManagerRuntime {
         var refusal: APIError?
         for peer in peers where peers.count > 1 {
             let theirs = managers.map { peer == advertise.storePeer ? $0.storePeer : $0.storePeers[0] }
-            guard await PortState.best(of: theirs, group: client.group) == .open else { continue }
+            guard await TCPProbe.bestState(of: theirs, group: client.group) == .open else { continue }
             do {
                 return try await register(at: peer)
             } catch let error as RPCError where error.code == .aborted {
@@ -100,7 +101,7 @@ extension ManagerRuntime {
         let addresses = members.compactMap { HostPort(String($0.peerURL.dropFirst("https://".count))) }
         let end = ContinuousClock.now + Timeouts.ofThisHost.request
         while let first = addresses.first {
-            let state = await PortState.best(of: addresses, group: group)
+            let state = await TCPProbe.bestState(of: addresses, group: group)
             if state == .open { return }
             // A member restarts when its keys change.
             guard state == .unused, ContinuousClock.now < end else {

@@ -27,7 +27,7 @@ public enum ManagerConnection {
         do {
             transport = try await HTTP2ClientTransport.WrappedChannel.wrapping { configure in
                 try await ClientBootstrap(group: group)
-                    .connectTimeout(.milliseconds(timeout.milliseconds))
+                    .connectTimeout(TimeAmount(timeout))
                     .connect(host: endpoint.host, port: endpoint.port) { channel in
                         channel.eventLoop.makeCompletedFuture {
                             try channel.pipeline.syncOperations.addHandler(
@@ -52,7 +52,7 @@ extension ManagerConnection {
     ) async throws -> IPAddress {
         guard let endpoint = HostPort(address) else { throw ManagerUnreachable(address: address, reason: "invalid address") }
         do {
-            let channel = try await ClientBootstrap(group: group).connectTimeout(.milliseconds(timeout.milliseconds))
+            let channel = try await ClientBootstrap(group: group).connectTimeout(TimeAmount(timeout))
                 .connect(host: endpoint.host, port: endpoint.port).get()
             let local = channel.localAddress?.ipAddress.flatMap { IPAddress($0) }
             try? await channel.close()
@@ -87,8 +87,4 @@ public struct ManagerUnreachable: Error, CustomStringConvertible, Sendable {
     }
 
     public var description: String { "cannot reach the manager at \(address): \(reason)" }
-}
-
-extension Duration {
-    var milliseconds: Int64 { components.seconds * 1000 + components.attoseconds / 1_000_000_000_000_000 }
 }

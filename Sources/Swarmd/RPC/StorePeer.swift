@@ -1,7 +1,4 @@
-import Glibc
 import IPAddresses
-import NIOCore
-import NIOPosix
 
 /// The ports at which the store's members reach each other, derived from a manager's management port.
 extension HostPort {
@@ -16,39 +13,5 @@ extension HostPort {
     /// Returns the URL of this manager's member. It keeps the port with which the member has joined, because that one is open.
     public func storePeerURL(after former: String?) -> String {
         "https://\(storePeers.first { former?.hasSuffix(":\($0.port)") == true } ?? storePeer)"
-    }
-}
-
-/// The result of an attempt to connect to a TCP port.
-public enum PortState: Sendable, Comparable {
-    case open
-    /// The host answers, but no program listens.
-    case unused
-    /// A firewall drops or rejects the connection, or the host is off.
-    case blocked
-
-    /// Returns the best state of several addresses, as soon as one of them is open.
-    public static func best(of addresses: [HostPort], group: any EventLoopGroup) async -> PortState {
-        let (states, continuation) = AsyncStream<PortState>.makeStream()
-        for address in addresses {
-            // Long enough for two repetitions of a lost packet.
-            ClientBootstrap(group: group).connectTimeout(.seconds(4)).connect(host: address.host, port: address.port).whenComplete
-            {
-                switch $0 {
-                case .success(let channel):
-                    channel.close(promise: nil)
-                    continuation.yield(.open)
-                case .failure(let error):
-                    let cause = (error as? NIOConnectionError)?.connectionErrors.first?.error ?? error
-                    continuation.yield((cause as? IOError)?.errnoCode == ECONNREFUSED ? .unused : .blocked)
-                }
-            }
-        }
-        var best = PortState.blocked
-        for await state in states.prefix(addresses.count) {
-            best = min(best, state)
-            if best == .open { break }
-        }
-        return best
     }
 }

@@ -68,15 +68,15 @@ struct HostTests {
         #expect(try sent(".").digest != before)
     }
 
-    @Test func `the place of a lab is remembered until it is gone`() throws {
+    @Test func `the place of a lab is remembered until it is gone`() async throws {
         let folder = TestFolder.path()
         defer { try? FileManager.default.removeItem(at: folder) }
         let (places, host) = (LabPlaces(root: folder), try #require(RemoteHost("trainer@big1")))
         #expect(places.host(of: "shop") == nil)
-        try places.set(host, of: "shop")
-        try places.set(host, of: "job7/shop")
+        try await places.set(host, of: "shop")
+        try await places.set(host, of: "job7/shop")
         #expect(LabPlaces(root: folder).host(of: "shop") == host)
-        try places.set(nil, of: "shop")
+        try await places.set(nil, of: "shop")
         #expect(places.host(of: "shop") == nil && places.host(of: "job7/shop") == host)
     }
 }

@@ -38,13 +38,13 @@ struct BedLabNetworkTests {
         func use() async throws -> String {
             let error = await #expect(throws: MachineError.self) {
                 try await LibvirtHost(uri: nil).perform {
-                    _ = try LabNetwork.ensure($0, name: "swarmlab@test", cidr: IPv4Subnet("192.168.78.1/24"))
+                    _ = try LabNetwork.ensure($0, name: "swarmlab@test", cidr: MachineSubnet("192.168.78.1/24"))
                 }
             }
             return "\(try #require(error))"
         }
         let network = try await LibvirtHost(uri: nil).perform {
-            let network = try LabNetwork.ensure($0, name: "swarmlab@test", cidr: IPv4Subnet("192.168.78.1/24")).network
+            let network = try LabNetwork.ensure($0, name: "swarmlab@test", cidr: MachineSubnet("192.168.78.1/24")).network
             try network.destroy()
             return network
         }

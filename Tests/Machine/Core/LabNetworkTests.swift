@@ -1,3 +1,4 @@
+import IPAddresses
 import Testing
 
 @testable import MachineCore
@@ -24,7 +25,7 @@ import Testing
     }
 
     @Test func `prepared addresses are free until they have a name`() throws {
-        let new = LabNetwork.xml(name: "swarmlab", subnet: IPv4Subnet.standard)
+        let new = LabNetwork.xml(name: "swarmlab", subnet: MachineSubnet.standard)
         #expect(LabNetwork.addresses(inXML: new).count == 253)
         #expect(LabNetwork.reservations(of: LabNetwork.addresses(inXML: new)) == [])
         let mine = LabNetwork.Reservation(name: "n1", mac: "52:54:00:a8:63:64", address: "192.168.99.100")
@@ -39,15 +40,15 @@ import Testing
     }
 
     @Test func `a network XML can be read back`() throws {
-        let subnet = try IPv4Subnet("10.7.3.1/20")
+        let subnet = try MachineSubnet("10.7.3.1/20")
         #expect(LabNetwork.subnet(inXML: LabNetwork.xml(name: "a&b", subnet: subnet)) == subnet)
     }
 
     @Test func `subnets in use are skipped`() throws {
         #expect(LabNetwork.firstFree(besides: [])?.description == "192.168.99.1/24")
-        let taken = try [IPv4Subnet("192.168.99.7/24"), IPv4Subnet("192.168.98.129/25")]
+        let taken = try [MachineSubnet("192.168.99.7/24"), MachineSubnet("192.168.98.129/25")]
         #expect(LabNetwork.firstFree(besides: taken)?.description == "192.168.97.1/24")
-        #expect(try LabNetwork.firstFree(besides: [IPv4Subnet("192.168.1.1/16")]) == nil)
+        #expect(try LabNetwork.firstFree(besides: [MachineSubnet("192.168.1.1/16")]) == nil)
     }
 
     @Test func `subnets that a VPN reaches are skipped`() throws {
@@ -60,7 +61,7 @@ import Testing
 
             """
         let routes = HostInterfaces.routes(in: table)
-        #expect(routes.map(\.destination.networkText) == ["0.0.0.0/0", "192.168.0.0/16", "192.168.99.0/24", "192.168.98.7/32"])
+        #expect(routes.map(\.destination.description) == ["0.0.0.0/0", "192.168.0.0/16", "192.168.99.0/24", "192.168.98.7/32"])
         #expect(routes.last?.interface == "tun0")
         #expect(LabNetwork.firstFree(besides: [], routes: routes)?.description == "192.168.97.1/24")
     }
@@ -74,13 +75,13 @@ import Testing
     }
 
     @Test func `an IP address determines the MAC address`() throws {
-        let first = try #require(IPv4Subnet.number("192.168.99.100"))
-        #expect(IPv4Subnet.mac(for: first) == "52:54:00:a8:63:64")
-        #expect(IPv4Subnet.mac(for: first + 1) != IPv4Subnet.mac(for: first))
+        let first = try #require(IPv4Address("192.168.99.100"))
+        #expect(first.machineMAC == "52:54:00:a8:63:64")
+        #expect(IPv4Address(first.number + 1).machineMAC != first.machineMAC)
     }
 
     @Test(arguments: ["192.168.99.0/24", "192.168.99.255/24", "192.168.99.1", "192.168.99.1/33", "x/24", "1.2.3.4/8", ""])
     func `invalid subnets are rejected`(_ text: String) {
-        #expect(throws: IPv4Subnet.Problem.self) { try IPv4Subnet(text) }
+        #expect(throws: MachineSubnet.Problem.self) { try MachineSubnet(text) }
     }
 }

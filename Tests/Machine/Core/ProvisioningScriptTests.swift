@@ -201,7 +201,7 @@ import Testing
     ])
     func `the engine reaches the lab's registry without its proxy`(_ variables: [String], _ expected: String?) throws {
         var configuration = configuration { $0.environment = variables }
-        configuration.network = try IPv4Subnet("192.168.99.1/24")
+        configuration.network = try MachineSubnet("192.168.99.1/24")
         let text = try #require(configuration.localDropIn)
         #expect(text.contains("192.168.99.0/24") == (expected != nil))
         if let expected { #expect(text.contains("\nEnvironment=\(expected)\n"), "\(text)") }

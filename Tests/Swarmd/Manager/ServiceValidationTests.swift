@@ -234,7 +234,7 @@ import Testing
             ("http://a", false), ("ä", false),
         ])
     func `image names are validated`(text: String, isValid: Bool) {
-        #expect(ImageName.isValid(text) == isValid)
+        #expect(ImageReference.isValid(text) == isValid)
     }
 
     /// Randomly modified specs are either accepted or refused as client errors; nothing else may happen.

@@ -1,3 +1,4 @@
+import Basics
 import ClassicScheduling
 import DockerAPI
 import DockerAPIServer
@@ -86,18 +87,9 @@ extension ClientSession {
         let engines = await cluster.snapshot.healthy.filter { nodes.isEmpty || nodes.contains($0.name) || nodes.contains($0.id) }
         let query = call.query.filter { $0.name != "filters" } + [(name: "filters", value: try filters.text)]
         let enginePath = call.enginePath(path.split(separator: "/").map(String.init))
-        let results = await withTaskGroup(of: (Int, Result<JSONValue, any Error>).self) { tasks in
-            for (index, engine) in engines.enumerated() {
-                tasks.addTask {
-                    do { return (index, .success(try await connection(engine).json(enginePath, query: query))) } catch {
-                        return (index, .failure(error))
-                    }
-                }
-            }
-            return await tasks.reduce(into: []) { $0.append($1) }.sorted { $0.0 < $1.0 }
-        }
-        let lists = results.compactMap { index, result in (try? result.get()).map { (engine: engines[index], list: $0) } }
-        if lists.isEmpty, let first = results.first { _ = try first.1.get() }
+        let results = await resultsConcurrently(engines) { try await connection($0).json(enginePath, query: query) }
+        let lists = zip(engines, results).compactMap { engine, result in (try? result.get()).map { (engine: engine, list: $0) } }
+        if lists.isEmpty, let error = results.first?.failure { throw error }
         return lists
     }
 }

@@ -2,6 +2,7 @@ import ClassicDiscovery
 import DockerAPI
 import DockerAPIClient
 import DockerAPIServer
+import HTTPFraming
 import IPAddresses
 import NIOCore
 

@@ -1,6 +1,7 @@
 import DockerAPI
 import DockerAPIClient
 import DockerAPIServer
+import HTTPFraming
 import NIOCore
 
 /// Sends a client's request with its body to several engines at once, and merges their progress messages.

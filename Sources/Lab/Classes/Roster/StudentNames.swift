@@ -39,7 +39,7 @@ public enum StudentNames {
     private static func names(in file: URL) throws -> [String] {
         let data = try FileHandle(forReadingFrom: file).read(upToCount: 1 << 20) ?? Data()
         guard !data.starts(with: "PK\u{3}\u{4}".utf8), !data.starts(with: [0xD0, 0xCF]),
-            let text = (try? LabFileText.decode(data)) ?? String(data: data, encoding: .windowsCP1252), !text.contains("\u{0}")
+            let text = String(fileContent: data) ?? String(data: data, encoding: .windowsCP1252), !text.contains("\u{0}")
         else { throw LabError("--students: \(file.relativePath) is not text: save it as CSV") }
         return try StudentList(text, of: file).names()
     }

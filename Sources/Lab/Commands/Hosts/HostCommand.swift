@@ -132,7 +132,7 @@ struct RemoveHost: AsyncParsableCommand {
             throw LabError("\(host) is not in the list: lab host ls")
         }
         try settings.save(hosts.filter { $0 != host })
-        try places.forget(host)
+        try await places.forget(host)
         if !host.isHere { try await HostConnection(host, environment: CommandContext.current.environment).close() }
         Terminal.print("Labs no longer go to \(host)")
     }

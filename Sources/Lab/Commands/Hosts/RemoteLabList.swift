@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import LabHosts
 
@@ -15,7 +16,7 @@ enum RemoteLabList {
         else { return ([], []) }
         let hosts = configured + options.places.hosts.filter { !configured.contains($0) }
         let instance = options.chosenInstance.map { " --instance \($0)" } ?? ""
-        let answers = await HostConnection.all(hosts) { host in
+        let answers = await resultsConcurrently(hosts) { host in
             let connection = HostConnection(host, environment: environment)
             try await connection.open(asks: false)
             return rows(of: try await connection.run("LAB_HOST=localhost lab ls" + instance, within: .seconds(20)), on: host)

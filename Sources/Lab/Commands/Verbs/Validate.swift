@@ -52,6 +52,6 @@ struct Validate: AsyncParsableCommand {
             .filter { $0.0 > 0 }.map { "\($0.0) \($0.1)\($0.0 == 1 ? "" : "s")" }
         let machines = "\(topology.machines.count) machine\(topology.machines.count == 1 ? "" : "s")"
         let detail = roles.isEmpty ? machines : "\(machines) (\(roles.joined(separator: ", ")))"
-        Terminal.print("\(shown): valid: lab \"\(topology.name)\", \(detail), \(topology.steps.count) steps")
+        Terminal.print("\(shown): valid: lab \"\(topology.name)\", \(detail), \(topology.steps.count.counted("step"))")
     }
 }

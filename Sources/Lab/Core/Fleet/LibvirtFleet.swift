@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import MachineCore
 import MachineHost
@@ -21,10 +22,8 @@ public struct LibvirtFleet: Fleet {
     }
 
     public func machines() async throws -> [FleetMachine] {
-        await withTaskGroup(of: FleetMachine.self) { group in
-            for (name, loaded) in machines.all() { group.addTask { await Self.describe(name, loaded) } }
-            return await group.reduce(into: []) { $0.append($1) }.sorted { $0.name < $1.name }
-        }
+        let described = await mapConcurrently(machines.all()) { await Self.describe($0.name, $0.machine) }
+        return described.sorted { $0.name < $1.name }
     }
 
     private static func describe(_ name: String, _ loaded: Result<Machine, any Error>) async -> FleetMachine {
@@ -197,7 +196,7 @@ public struct LibvirtFleet: Fleet {
         // A step may create the first machine.
         if subnets.isEmpty { subnets = [ProcessInfo.processInfo.environment["LIBVIRT_CIDR"] ?? "192.168.99.1/24"] }
         // Some clients do not know subnets.
-        return subnets.compactMap { try? IPv4Subnet($0).networkText }.sorted()
+        return subnets.compactMap { try? MachineSubnet($0).block.description }.sorted()
             + drivers.map(\.ipAddress).filter { !$0.isEmpty }.sorted()
     }
 

@@ -29,26 +29,28 @@ public struct MachineChanges: Sendable {
     public func description() async throws -> String? {
         guard let state = try lab.store.load(lab.name) else { return nil }
         let recorded = MachineSettingsRecord.stored(in: state, of: lab)
-        let lines = try await lab.machines().filter { $0.state != nil }.compactMap { machine -> String? in
+        let changes = try await lab.machines().filter { $0.state != nil }.compactMap {
+            machine -> (name: String, keys: [String])? in
             guard let former = recorded[machine.name] else { return nil }
-            guard let present = wanted[machine.name] else { return "\(machine.name): it is no longer in the file" }
+            guard let present = wanted[machine.name] else { return (machine.name, ["it is no longer in the file"]) }
             var keys = former.filter { key, value in present[key] != value }.map(\.key).sorted()
             if let subnet = machine.subnet, lab.topology.network.map({ $0.description != subnet }) == true {
                 keys.append("network")
             }
-            return keys.isEmpty ? nil : "\(machine.name): \(keys.joined(separator: ", "))"
+            return keys.isEmpty ? nil : (machine.name, keys)
         }
-        guard !lines.isEmpty else { return nil }
-        if lines.allSatisfy({ $0.hasSuffix(": \(LabState.provisionKey)") }) {
+        guard !changes.isEmpty else { return nil }
+        let list = changes.map { "  \($0.name): \($0.keys.joined(separator: ", "))" }.joined(separator: "\n")
+        if changes.allSatisfy({ $0.keys == [LabState.provisionKey] }) {
             return """
                 the machines of lab "\(lab.name)" do not have the provisioning of its file:
-                \(lines.map { "  \($0)" }.joined(separator: "\n"))
+                \(list)
                 Apply it with \(lab.command("provision")), or replace all machines, with their volumes and checkpoints: \(lab.command("up --recreate"))
                 """
         }
         return """
             the file of lab "\(lab.name)" has changed in ways that its machines cannot follow:
-            \(lines.map { "  \($0)" }.joined(separator: "\n"))
+            \(list)
             Undo that, or replace all machines, which also removes their volumes and checkpoints: \(lab.command("up --recreate"))
             """
     }

@@ -1,3 +1,4 @@
+import Basics
 import DockerAPI
 import DockerAPIClient
 import Foundation
@@ -81,7 +82,7 @@ struct SwarmFormation: Sendable {
             guard members.contains(where: { $0.machine.name == node.hostname }), let address = node.status.address,
                 let machine = machines.first(where: { $0.name == node.hostname })
             else { return false }
-            let subnet = machine.subnet.flatMap { try? IPv4Subnet($0) } ?? .standard
+            let subnet = machine.subnet.flatMap { try? MachineSubnet($0) } ?? .standard
             return address == machine.address || subnet.canHold(address) && !machines.contains { $0.address == address }
         }
         return Set(former.map(\.id))
@@ -111,22 +112,15 @@ struct SwarmFormation: Sendable {
     private func inspectMembers() async throws -> [Member] {
         let machines = try await lab.fleet.machines()
         // An emulated machine needs a second for its first answer.
-        let found = try await withThrowingTaskGroup(of: Member.self) { group in
-            for wanted in lab.topology.members {
-                guard let machine = machines.first(where: { $0.name == wanted.name }), let address = machine.address else {
-                    throw LabError(
-                        "machine \"\(wanted.name)\" has no address, so it cannot join a swarm; see docker-machine status \(wanted.name)"
-                    )
-                }
-                group.addTask {
-                    let control = try await lab.fleet.swarm(of: wanted.name)
-                    return Member(
-                        machine: wanted, address: address, control: control, info: try await settledInfo(control, wanted.name))
-                }
+        return try await mapConcurrently(lab.topology.members, afterFailure: .cancelOthers) { wanted in
+            guard let address = machines.first(where: { $0.name == wanted.name })?.address else {
+                throw LabError(
+                    "machine \"\(wanted.name)\" has no address, so it cannot join a swarm; see docker-machine status \(wanted.name)"
+                )
             }
-            return try await group.reduce(into: [:]) { $0[$1.machine.name] = $1 }
+            let control = try await lab.fleet.swarm(of: wanted.name)
+            return Member(machine: wanted, address: address, control: control, info: try await settledInfo(control, wanted.name))
         }
-        return lab.topology.members.compactMap { found[$0.name] }
     }
 
     /// Waits until an engine that has just started knows its swarm state.

@@ -1,3 +1,4 @@
+import Basics
 import DockerAPIClient
 import Foundation
 import MachineHost
@@ -33,14 +34,9 @@ public struct FanOut: Sendable {
 
     /// - Returns: the highest exit status. A machine that cannot be reached counts as 255, and its error is reported as a line.
     public func run(_ command: String, on machines: [String]) async throws -> Int32 {
-        let highest = await withTaskGroup(of: Int32.self) { group in
-            for machine in machines {
-                group.addTask { await run(command, on: machine) }
-            }
-            return await group.reduce(0) { max($0, $1) }
-        }
+        let statuses = await mapConcurrently(machines) { await run(command, on: $0) }
         try Task.checkCancellation()
-        return highest
+        return statuses.reduce(0, max)
     }
 
     /// Returns the output of each machine, and reports no lines.

@@ -1,3 +1,4 @@
+import Basics
 import DockerAPI
 
 /// The swarm as reported by the machines of a lab.
@@ -36,13 +37,9 @@ struct SwarmView: Sendable {
     static func ask<Answer: Sendable>(
         _ machines: [String], of fleet: any Fleet, _ request: @escaping @Sendable (any SwarmClient) async throws -> Answer
     ) async -> [String: Answer] {
-        await withTaskGroup(of: (String, Answer?).self) { group in
-            for machine in machines {
-                group.addTask {
-                    (machine, try? await withTimeout(requestTimeout) { try await request(fleet.swarm(of: machine)) })
-                }
-            }
-            return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
+        let answers = await mapConcurrently(machines) { machine in
+            try? await withTimeout(requestTimeout) { try await request(fleet.swarm(of: machine)) }
         }
+        return zip(machines, answers).reduce(into: [:]) { $0[$1.0] = $1.1 }
     }
 }

@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import LabFile
 import MachineHost
@@ -151,7 +152,7 @@ package struct LabHistory: Sendable {
     private func lab(atAddressesOf machines: [FleetMachine]) -> Workspace {
         var lab = lab
         lab.formerAddresses = machines.reduce(into: lab.formerAddresses) { $0[$1.name] = $0[$1.name] ?? $1.reservedAddress }
-        lab.topology.network = lab.topology.network ?? machines.lazy.compactMap(\.subnet).first.flatMap { try? IPv4Subnet($0) }
+        lab.topology.network = lab.topology.network ?? machines.lazy.compactMap(\.subnet).first.flatMap { try? MachineSubnet($0) }
         return lab
     }
 }

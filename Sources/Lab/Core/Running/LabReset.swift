@@ -18,7 +18,7 @@ public struct LabReset: Sendable {
         guard let run else { return }
         self.lab.keepsMachines = run.keepsMachines ?? false
         self.lab.formerAddresses = run.addresses
-        self.lab.topology.network = lab.topology.network ?? run.subnet.flatMap { try? IPv4Subnet($0) }
+        self.lab.topology.network = lab.topology.network ?? run.subnet.flatMap { try? MachineSubnet($0) }
     }
 
     /// As `lab run --checkpoint-steps` would name it, so that `lab run --from` accepts it.

@@ -1,3 +1,4 @@
+import Basics
 import MachineHost
 
 /// A locked lab of `lab try`, in an instance of its own.

@@ -1,3 +1,4 @@
+import Basics
 import DockerAPI
 import Foundation
 import LabFile
@@ -17,11 +18,11 @@ struct TaskAges: Sendable {
     func callAsFunction(_ tasks: [SwarmTask], nodes: [SwarmNode], machines: [FleetMachine]) async -> [String: Duration] {
         let limit = Int64((Date().timeIntervalSince1970 - Self.leastAge) * 1e9)
         let old = tasks.filter { $0.status.state == "running" && $0.status.timestamp?.nanoseconds ?? .max < limit }
-        let answers = try? await mapConcurrently(nodes) { node -> [String: Duration] in
+        let answers = await mapConcurrently(nodes) { node -> [String: Duration] in
             guard let machine = machines.first(where: { $0.address == node.status.address }) else { return [:] }
             return await ages(of: old.filter { $0.nodeID == node.id }, on: machine.name)
         }
-        return (answers ?? []).reduce(into: [:]) { $0.merge($1) { $1 } }
+        return answers.reduce(into: [:]) { $0.merge($1) { $1 } }
     }
 
     private func ages(of tasks: [SwarmTask], on machine: String) async -> [String: Duration] {

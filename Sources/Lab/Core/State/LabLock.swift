@@ -1,22 +1,22 @@
+import Basics
 import Foundation
 import LabFile
 import MachineHost
 
 /// Prevents concurrent commands on the same lab. The kernel releases the lock when the process ends.
 public final class LabLock: Sendable {
-    private let descriptor: Int32
-    private let path: String
+    private let lock: FileLock
 
     /// - Parameter isShared: admits other shared locks.
     package init(_ file: URL, lab: String, isShared: Bool = false) throws {
-        path = file.path
-        descriptor = try Self.acquire(path, lab, isShared ? LOCK_SH : LOCK_EX)
+        do {
+            lock = try Self.acquire(file, lab: lab, isShared: isShared)
+        } catch let error as FileLock.Failure {
+            throw LabError("cannot open the lock of lab \"\(lab)\" (\(error.path)): \(error.reason)")
+        }
         // Only for the error message of other processes.
-        let text = Array("\(getpid())\n".utf8)
-        if ftruncate(descriptor, 0) == 0 { _ = write(descriptor, text, text.count) }
+        lock.write("\(getpid())\n")
     }
-
-    deinit { close(descriptor) }
 
     /// Takes a lock as soon as its owner releases it.
     ///
@@ -39,48 +39,27 @@ public final class LabLock: Sendable {
 
     /// Returns true if a process has the lock, and does not share it.
     static func isHeldExclusively(_ file: URL) -> Bool {
-        let descriptor = open(file.path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { return false }
-        defer { close(descriptor) }
-        return flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK
+        guard FileManager.default.fileExists(atPath: file.path) else { return false }
+        return (try? FileLock(opening: file.path).tryLock(isShared: true)) == false
     }
 
     /// Releases the lock. Its last owner removes the file.
     public func release() {
         // Remove the file first. A process that opened it meanwhile sees that the path has a different file.
-        if flock(descriptor, LOCK_EX | LOCK_NB) == 0, Self.isSameFile(descriptor, at: path) { unlink(path) }
-        flock(descriptor, LOCK_UN)
+        if (try? lock.tryLock()) == true, lock.isAtItsPath { unlink(lock.path) }
+        lock.release()
     }
 
-    private static func acquire(_ path: String, _ lab: String, _ mode: Int32) throws -> Int32 {
+    private static func acquire(_ file: URL, lab: String, isShared: Bool) throws -> FileLock {
         while true {
-            let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
-            guard descriptor >= 0 else {
-                throw LabError("cannot open the lock of lab \"\(lab)\" (\(path)): \(String(cString: strerror(errno)))")
+            let lock = try FileLock(opening: file.path)
+            guard try lock.tryLock(isShared: isShared) else {
+                let owner = (try? String(contentsOf: file, encoding: .utf8))?.trimmed ?? ""
+                let process = owner.isEmpty ? "" : " (process \(owner))"
+                throw LabError("another lab command is using lab \"\(lab)\"\(process); wait until it ends")
             }
-            guard flock(descriptor, mode | LOCK_NB) == 0 else {
-                defer { close(descriptor) }
-                let owner = content(descriptor)
-                throw LabError(
-                    "another lab command is using lab \"\(lab)\"\(owner.isEmpty ? "" : " (process \(owner))"); wait until it ends"
-                )
-            }
-            if isSameFile(descriptor, at: path) { return descriptor }
-            // The previous owner removed the file after it was opened here. Try again with a new file.
-            close(descriptor)
+            // Otherwise the previous owner has removed the file after it was opened here.
+            if lock.isAtItsPath { return lock }
         }
-    }
-
-    private static func content(_ descriptor: Int32) -> String {
-        var bytes = [UInt8](repeating: 0, count: 32)
-        let count = max(0, read(descriptor, &bytes, bytes.count))
-        return String(decoding: bytes[..<count], as: UTF8.self).trimmed
-    }
-
-    private static func isSameFile(_ descriptor: Int32, at path: String) -> Bool {
-        var mine = stat()
-        var theirs = stat()
-        return fstat(descriptor, &mine) == 0 && stat(path, &theirs) == 0 && mine.st_ino == theirs.st_ino
-            && mine.st_dev == theirs.st_dev
     }
 }

@@ -7,7 +7,7 @@ struct AddressPlan {
     let findings: Findings
 
     /// Returns the subnet of the machines. Without `network`, it is the /24 of the first `ip`.
-    func check(in written: IPv4Subnet?) -> IPv4Subnet? {
+    func check(in written: MachineSubnet?) -> MachineSubnet? {
         let network = written ?? machines.lazy.compactMap(\.machine.request.address).first.flatMap(Self.subnet(around:))
         var (owners, cards) = ([String: String](), [NetworkCard]())
         for (machine, node) in machines {
@@ -35,15 +35,15 @@ struct AddressPlan {
 
     private func conflict(of new: [NetworkCard], with known: [NetworkCard]) -> String? {
         for card in new {
-            guard let other = known.first(where: { $0.subnet.overlaps(card.subnet) }) else { continue }
+            guard let other = known.first(where: { $0.subnet.block.overlaps(card.subnet.block) }) else { continue }
             if other.subnet != card.subnet { return NetworkCard.problem(with: [other, card], besides: nil) }
             if other.mtu != card.mtu { return "\(card.subnetText) has the MTU \(other.mtu) on another machine" }
         }
         return nil
     }
 
-    private static func subnet(around address: String) -> IPv4Subnet? {
-        try? IPv4Subnet(address.split(separator: ".").dropLast().joined(separator: ".") + ".1/24")
+    private static func subnet(around address: String) -> MachineSubnet? {
+        try? MachineSubnet(address.split(separator: ".").dropLast().joined(separator: ".") + ".1/24")
     }
 }
 

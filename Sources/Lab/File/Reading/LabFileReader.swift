@@ -64,9 +64,9 @@ struct LabFileReader {
         return name
     }
 
-    private func readNetwork(_ lab: MappingReader) -> IPv4Subnet? {
+    private func readNetwork(_ lab: MappingReader) -> MachineSubnet? {
         guard let text = lab.string("network") else { return nil }
-        guard let subnet = try? IPv4Subnet(text, networkAddressMeansFirstHost: true) else {
+        guard let subnet = try? MachineSubnet(text, networkAddressMeansFirstHost: true) else {
             findings.error(
                 lab["network"] ?? lab.node, "\"network\" must be a subnet such as 192.168.99.0/24, not \"\(text)\"")
             return nil

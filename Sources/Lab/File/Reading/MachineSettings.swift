@@ -1,3 +1,4 @@
+import IPAddresses
 import MachineModel
 import Yams
 
@@ -42,7 +43,9 @@ struct MachineSettings {
         availability = reader.choice("availability", TopologyMachine.Availability.self)
         labels = reader.stringMap("labels") ?? [:]
         address = reader.parsed("ip") { text in
-            guard IPv4Subnet.isHostAddress(text) else { throw LabError("\"\(text)\" is not an address such as 192.168.99.10") }
+            guard IPv4Address(text)?.isHostAddress == true else {
+                throw LabError("\"\(text)\" is not an address such as 192.168.99.10")
+            }
             return text
         }
         disks = reader.entries("disks")?.compactMap { node in

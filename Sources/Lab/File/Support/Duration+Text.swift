@@ -1,10 +1,7 @@
+import Basics
 import Foundation
 
 extension Duration {
-    public var seconds: Double {
-        Double(components.seconds) + Double(components.attoseconds) / 1e18
-    }
-
     /// A short text for people: `850 ms`, `4.2 s`, `1 min 05 s`.
     public var brief: String {
         let total = seconds
@@ -21,28 +18,13 @@ extension Duration {
     ///
     /// - Returns: nil if `text` has another form or is longer than a week.
     public init?(lab text: String) {
-        let units: [(String, Double)] = [("h", 3600), ("m", 60), ("s", 1), ("ms", 0.001)]
-        var rest = Substring(text)
-        var next = 0
-        var total = 0.0
-        guard !rest.isEmpty else { return nil }
-        while !rest.isEmpty {
-            let digits = rest.prefix { ($0.isASCII && $0.isNumber) || $0 == "." }
-            rest = rest.dropFirst(digits.count)
-            let unit = rest.prefix { $0.isASCII && $0.isLetter }
-            rest = rest.dropFirst(unit.count)
-            guard digits.first != ".", digits.last != ".", let value = Double(digits),
-                let index = units.firstIndex(where: { $0.0 == unit }), index >= next
-            else { return nil }
-            next = index + 1
-            total += value * units[index].1
+        let form = #/([0-9]+(\.[0-9]+)?h)?([0-9]+(\.[0-9]+)?m)?([0-9]+(\.[0-9]+)?s)?([0-9]+(\.[0-9]+)?ms)?/#
+        guard text.wholeMatch(of: form) != nil, let duration = GoDuration.parse(text), duration <= .seconds(7 * 86400) else {
+            return nil
         }
-        guard total <= 7 * 86400 else { return nil }
-        self = .milliseconds(Int64((total * 1000).rounded()))
+        self = .milliseconds(Int64((duration.seconds * 1000).rounded()))
     }
-}
 
-extension Duration {
     /// The seconds with three decimals, for JSON.
     package var roundedSeconds: Double { (seconds * 1000).rounded() / 1000 }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import MachineModel
 
 /// Converts lab files as editors, browsers and chats save them into plain YAML. Lines keep their numbers.
 package enum LabFileText {
@@ -6,24 +7,12 @@ package enum LabFileText {
     ///
     /// - Throws: ``Diagnostic`` with the place of the first byte that is not text.
     package static func decode(_ data: Data) throws(Diagnostic) -> String {
-        if let encoding = wideEncoding(of: data), let text = String(data: data, encoding: encoding) { return text }
-        if let text = String(data: data, encoding: .utf8) { return text }
+        if let text = String(fileContent: data) { return text }
         let valid = String(decoding: data, as: UTF8.self).unicodeScalars.prefix { $0 != "\u{FFFD}" }
         let (line, column) = position(of: valid.endIndex, in: valid)
         throw Diagnostic(
             line: line, column: column,
             "the file is not UTF-8 text: save it with the encoding UTF-8 (iconv -f WINDOWS-1252 -t UTF-8 converts older files)")
-    }
-
-    private static func wideEncoding(of data: Data) -> String.Encoding? {
-        switch Array(data.prefix(4)) {
-        case [0xFF, 0xFE, 0, 0], [0, 0, 0xFE, 0xFF]: .utf32
-        case let start where start.starts(with: [0xFF, 0xFE]) || start.starts(with: [0xFE, 0xFF]): .utf16
-        // Without a byte order mark: YAML begins with an ASCII character.
-        case let start where start.count > 1 && start[0] != 0 && start[1] == 0: .utf16LittleEndian
-        case let start where start.count > 1 && start[0] == 0 && start[1] != 0: .utf16BigEndian
-        default: nil
-        }
     }
 
     /// Replaces line ends and spaces of other kinds, and removes invisible characters and the code fence around a copied text.

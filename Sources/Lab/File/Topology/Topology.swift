@@ -20,7 +20,7 @@ public struct Topology: Sendable {
     /// True for lessons of other platforms, whose readers are root.
     public var usesRoot = false
     /// The subnet of the machines; nil for the driver's default.
-    public var network: IPv4Subnet?
+    public var network: MachineSubnet?
     /// The exceptions from a closed network; nil if the lab file has no key `allow`.
     public var allowed: [Allowance]?
     /// In file order.
@@ -47,7 +47,7 @@ public struct Topology: Sendable {
     public var steps: [Step]
 
     public init(
-        name: String, summary: LocalizedText = "", orchestrator: Orchestrator = .swarmd, network: IPv4Subnet? = nil,
+        name: String, summary: LocalizedText = "", orchestrator: Orchestrator = .swarmd, network: MachineSubnet? = nil,
         machines: [TopologyMachine], variables: [String: String] = [:], steps: [Step] = []
     ) {
         self.name = name

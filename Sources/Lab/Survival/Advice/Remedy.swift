@@ -270,7 +270,7 @@ struct Remedies {
 
     var anyNode: Remedy? {
         guard !service.hasMounts, !mayHaveState, !service.publishesOnHost,
-            service.constraints.contains(where: { $0.isAboutName && $0.isEqual })
+            service.constraints.contains(where: { $0.subject == .hostname && $0.isEqual })
         else { return nil }
         let key = "deploy.placement.constraints"
         return Remedy(

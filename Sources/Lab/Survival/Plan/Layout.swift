@@ -1,3 +1,4 @@
+import DockerAPI
 import LabCompose
 import LabFile
 
@@ -36,14 +37,14 @@ struct Layout: Sendable {
     {
         let (manager, worker) = (Node(name: "", isManager: true), Node(name: "", isManager: false))
         func admits(_ service: ServiceOutline, _ node: Node) -> Bool {
-            service.constraints.filter(\.isAboutRole).allSatisfy { $0.admits(node) }
+            service.constraints.filter { $0.subject == .role }.allSatisfy { $0.admits(node) }
         }
         let workers = workers ?? (services.allSatisfy { admits($0, manager) } ? 0 : 2)
         nodes = (0..<(managers ?? 3)).map { Node(name: "manager-\($0 + 1)", isManager: true) }
         nodes += (0..<workers).map { Node(name: "worker-\($0 + 1)", isManager: false) }
         let limit = nodes.count + Self.maxNamedNodes
         for service in services {
-            for name in service.constraints.filter({ $0.isAboutName && $0.isEqual }).map({ $0.value.lowercased() })
+            for name in service.constraints.filter({ $0.subject == .hostname && $0.isEqual }).map({ $0.value.lowercased() })
             where Names.isMachine(name) && nodes.count < limit && !nodes.contains(where: { $0.name == name }) {
                 nodes.append(Node(name: name, isManager: !admits(service, worker)))
             }
@@ -117,7 +118,7 @@ struct Layout: Sendable {
         }
         // Another service may need a node with another value of the same label.
         let isContested = others.contains { other in
-            other.isEqual && wanted.contains { $0.key == other.key && $0.value != other.value }
+            other.isEqual && wanted.contains { $0.subject == other.subject && $0.value != other.value }
         }
         let isForAll = service.writablePaths.isEmpty && old.isEmpty && !isContested
         let count = isForAll ? free.count : service.writablePaths.isEmpty ? max(1, service.replicas) : service.minimalNodes

@@ -1,3 +1,4 @@
+import DockerAPI
 import Foundation
 import LabCompose
 import LabFile
@@ -53,7 +54,7 @@ struct ServiceOutline: Sendable {
     }
 
     var constraints: [Constraint] {
-        (value[at: "deploy.placement.constraints"]?.items ?? []).compactMap { $0.string.flatMap(Constraint.init) }
+        (value[at: "deploy.placement.constraints"]?.items ?? []).compactMap(\.string).compactMap { try? Constraint($0) }
     }
 
     /// The labels of the service and of its containers.
@@ -102,8 +103,8 @@ struct ServiceOutline: Sendable {
 
     /// The constraints that may bind the service to one node.
     var pins: Set<String> {
-        let binding = constraints.filter { $0.isEqual && ($0.isAboutName || $0.label != nil || $0.key.lowercased() == "node.id") }
-        return Set(binding.map { "\($0.key)==\($0.value)".lowercased() })
+        let binding = constraints.filter { $0.isEqual && ($0.subject == .hostname || $0.subject == .id || $0.label != nil) }
+        return Set(binding.map { "\($0.subject)==\($0.value)".lowercased() })
     }
 
     /// Returns false if no node can satisfy the constraints of both services.
@@ -148,35 +149,5 @@ struct ServiceOutline: Sendable {
     /// Returns the services of a stack.
     static func all(in stack: Stack) -> [ServiceOutline] {
         stack.services.map { ServiceOutline(name: $0.key, fullName: "\(stack.name)_\($0.key)", value: $0.value) }
-    }
-}
-
-/// A placement constraint, such as `node.role == manager`.
-struct Constraint: Sendable, Hashable {
-    let key: String
-    let isEqual: Bool
-    let value: String
-
-    init?(_ text: String) {
-        guard let match = text.trimmed.wholeMatch(of: #/([\w.-]+)\s*([=!])=\s*(.+)/#) else { return nil }
-        (key, isEqual, value) = (String(match.1), match.2 == "=", String(match.3))
-    }
-
-    /// The name of the node's label, if the constraint is about one.
-    var label: String? { key.lowercased().hasPrefix("node.labels.") ? String(key.dropFirst("node.labels.".count)) : nil }
-    var isAboutRole: Bool { key.lowercased() == "node.role" }
-    var isAboutName: Bool { key.lowercased() == "node.hostname" }
-
-    /// Returns true if no node can satisfy both constraints.
-    func contradicts(_ other: Constraint) -> Bool {
-        guard key.lowercased() == other.key.lowercased(), label == other.label else { return false }
-        return value.lowercased() == other.value.lowercased() ? isEqual != other.isEqual : isEqual && other.isEqual
-    }
-
-    /// Returns false if a node does not satisfy the constraint. The swarm decides on those about platforms and engines.
-    func admits(_ node: Layout.Node) -> Bool {
-        guard label != nil || isAboutRole || isAboutName else { return true }
-        let actual = isAboutRole ? node.role : isAboutName ? node.name : node.labels[label ?? ""] ?? ""
-        return (actual.lowercased() == value.lowercased()) == isEqual
     }
 }

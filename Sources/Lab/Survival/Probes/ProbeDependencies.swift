@@ -1,3 +1,4 @@
+import Basics
 import LabCore
 import LabFile
 import MachineHost

@@ -1,3 +1,4 @@
+import Basics
 import DockerAPI
 import Foundation
 import LabCompose
@@ -211,8 +212,8 @@ actor TrialRunner {
                 Layout.Node(name: $0.hostname, isManager: $0.role == .manager, labels: $0.spec.labels ?? [:])
             }
             // Advice may have added one.
-            let constraints = (sample.service(service.fullName)?.spec.taskTemplate.placement?.constraints ?? []).compactMap(
-                Constraint.init)
+            let written = sample.service(service.fullName)?.spec.taskTemplate.placement?.constraints ?? []
+            let constraints = written.compactMap { try? Constraint($0) }
             guard others.contains(where: { node in constraints.allSatisfy { $0.admits(node) } }) else { continue }
             paused = (dataNode, service.fullName)
             return try await onManager(Trial.command(setting: dataNode, to: .pause))

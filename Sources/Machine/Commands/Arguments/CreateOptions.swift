@@ -1,6 +1,7 @@
 import Foundation
 import GoFlags
 import GoTemplate
+import IPAddresses
 import MachineModel
 
 /// The validated command line of `create`.
@@ -146,20 +147,20 @@ extension CreateRequest {
         do {
             // Only an explicit subnet restricts the choice of network. VirtualBox's default value does not.
             if let text = reader.given(.hostOnlyCIDR) {
-                cidr = try IPv4Subnet(text, networkAddressMeansFirstHost: false)
+                cidr = try MachineSubnet(text, networkAddressMeansFirstHost: false)
             } else if let text = reader.given(.cidr) {
-                cidr = try IPv4Subnet(text, networkAddressMeansFirstHost: true)
+                cidr = try MachineSubnet(text, networkAddressMeansFirstHost: true)
             }
         } catch {
             throw .configuration(error.description)
         }
         address = reader.given(.address)
         if let address {
-            guard IPv4Subnet.isHostAddress(address) else {
+            guard IPv4Address(address)?.isHostAddress == true else {
                 throw .configuration("\(goQuote(address)) is not a valid IPv4 host address")
             }
             if let cidr, !cidr.canHold(address) {
-                throw .configuration("\(address) is not an assignable address in \(cidr.networkText)")
+                throw .configuration("\(address) is not an assignable address in \(cidr.block)")
             }
         }
         // The old kvm driver used the network `default` for outbound traffic only. It does not select the machine's network.

@@ -1,3 +1,4 @@
+import Basics
 import MachineCore
 import MachineModel
 
@@ -23,21 +24,17 @@ enum ListCommand {
 
         let machines = session.machines.all()
         let masters = Self.swarmMasters(machines.compactMap { try? $0.machine.get().configuration })
-        let rows = await withTaskGroup(of: MachineListing?.self) { group in
-            for (name, loaded) in machines {
-                group.addTask {
-                    switch loaded {
-                    case .failure(let error):
-                        return quiet || !filter.isEmpty ? nil : .unreadable(name: name, error: "\(error)")
-                    case .success(let machine):
-                        return await row(
-                            for: machine, filter: filter, master: masters[machine.configuration.options.swarm.discovery] ?? "",
-                            dockerHost: dockerHost, timeout: timeout, quiet: quiet)
-                    }
-                }
+        let listings = await mapConcurrently(machines) { name, loaded -> MachineListing? in
+            switch loaded {
+            case .failure(let error):
+                return quiet || !filter.isEmpty ? nil : .unreadable(name: name, error: "\(error)")
+            case .success(let machine):
+                return await row(
+                    for: machine, filter: filter, master: masters[machine.configuration.options.swarm.discovery] ?? "",
+                    dockerHost: dockerHost, timeout: timeout, quiet: quiet)
             }
-            return await group.reduce(into: [MachineListing]()) { if let row = $1 { $0.append(row) } }
         }
+        let rows = listings.compactMap(\.self)
         if quiet {
             for row in rows.sorted(by: { NaturalOrder.precedes($0.name, $1.name) }) { Terminal.out(row.name) }
         } else {

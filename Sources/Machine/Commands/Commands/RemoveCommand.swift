@@ -1,3 +1,4 @@
+import Basics
 import MachineModel
 
 /// `rm`: removes machines after a confirmation.
@@ -23,8 +24,11 @@ enum RemoveCommand {
             guard Prompt.isYes(Terminal.ask(Prompt.confirmRemoval)) else { return 0 }
         }
         await session.machines.recover(log: Terminal.out)
+        let outcomes = await resultsConcurrently(session.names) {
+            try await session.machines.machine($0).remove(log: Terminal.out)
+        }
         var failed = false
-        for (name, outcome) in await remove(session.names, session) {
+        for (name, outcome) in zip(session.names, outcomes) {
             do {
                 try outcome.get()
                 Terminal.out(Prompt.removed(name))
@@ -47,19 +51,5 @@ enum RemoveCommand {
             }
         }
         return failed ? 1 : 0
-    }
-
-    /// Removes machines at the same time, and returns the results in the order of the names.
-    private static func remove(_ names: [String], _ session: Session) async -> [(String, Result<Void, any Error>)] {
-        await withTaskGroup(of: (Int, Result<Void, any Error>).self) { group in
-            for (index, name) in names.enumerated() {
-                group.addTask {
-                    do { return (index, .success(try await session.machines.machine(name).remove(log: Terminal.out))) } catch {
-                        return (index, .failure(error))
-                    }
-                }
-            }
-            return await group.reduce(into: []) { $0.append($1) }.sorted { $0.0 < $1.0 }.map { (names[$0], $1) }
-        }
     }
 }

@@ -1,3 +1,4 @@
+import Basics
 import GoFlags
 import GoTemplate
 import MachineModel

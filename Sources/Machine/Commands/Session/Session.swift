@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import MachineCore
 import MachineHost
@@ -60,10 +61,10 @@ struct Session: Sendable {
     /// Nothing runs if one of the machines cannot be loaded. All failures are reported together at the end.
     func forEachMachine(_ body: @escaping @Sendable (Machine) async throws -> Void) async throws {
         let loaded = try machineNames().map(machines.machine)
-        let failures = await loaded.concurrently(atMost: 8, body)
+        let errors = await resultsConcurrently(loaded, limit: 8, body).compactMap(\.failure)
         try Task.checkCancellation()
-        guard failures.isEmpty else {
-            throw MachineError.failed(failures.map { "\($0.error)" }.joined(separator: "\n"))
+        guard errors.isEmpty else {
+            throw MachineError.failed(errors.map { "\($0)" }.joined(separator: "\n"))
         }
     }
 }

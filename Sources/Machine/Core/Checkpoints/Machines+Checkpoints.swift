@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import Libvirt
 import MachineHost
@@ -136,7 +137,7 @@ extension Machines {
 
     /// Ends the SSH connections that commands share.
     public func disconnect(_ names: [String]) async {
-        _ = try? await mapConcurrently(names.compactMap { try? machine($0).ssh }) { await $0.endSharedConnection() }
+        await mapConcurrently(names.compactMap { try? machine($0).ssh }) { await $0.endSharedConnection() }
     }
 
     // MARK: - Parts
@@ -171,7 +172,7 @@ extension Machines {
     }
 
     private func prepareRefresh(_ drivers: [LibvirtDriver]) async {
-        _ = try? await mapConcurrently(drivers) { await $0.prepareRefresh() }
+        await mapConcurrently(drivers) { await $0.prepareRefresh() }
     }
 
     /// Pauses all machines, or none.

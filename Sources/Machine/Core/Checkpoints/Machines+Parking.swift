@@ -1,3 +1,4 @@
+import Basics
 import Crypto
 import DockerAPI
 import Foundation
@@ -128,7 +129,7 @@ extension Machines {
         guard fixed.network == former.driver.network else {
             throw MachineError.failed("new machines of this store are on another network now")
         }
-        fixed.cidr = try former.driver.hostOnlyCIDR.map { try IPv4Subnet($0) }
+        fixed.cidr = try former.driver.hostOnlyCIDR.map { try MachineSubnet($0) }
         fixed.address = former.driver.ipAddress
         _ = try await reserveAddresses(for: fixed, &configuration, resources)
         let driver = libvirtDriver(configuration.driver, folder: staging)

@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import Libvirt
 import MachineHost
@@ -125,7 +126,7 @@ struct ClosedNetwork: Sendable {
         }
         return NetworkSite(
             bridge: bridge, privateBridges: further.compactMap { try? if_nametoindex($0.bridgeName) }.filter { $0 > 0 }.sorted(),
-            gateway: found.gateway, subnet: found.subnet.networkText, machines: Dictionary(machines) { first, _ in first },
+            gateway: found.gateway, subnet: found.subnet.block.description, machines: Dictionary(machines) { first, _ in first },
             registryPorts: ImageOrder.allCases.map(\.port) + (hasFormerMachines ? [ImageRegistry.formerPort] : []),
             program: "\(program.resolvingSymlinksInPath().modificationDate?.timeIntervalSince1970 ?? 0)")
     }

@@ -1,4 +1,5 @@
 import Foundation
+import IPAddresses
 import MachineModel
 import Processes
 
@@ -9,7 +10,9 @@ enum NameLookup {
     /// - Throws: `MachineError.failed` if it has none that they could use.
     static func addresses(of name: String) async throws -> [String] {
         let lines = try await Command("getent", ["ahostsv4", name]).run().text.split(separator: "\n")
-        let addresses = Set(lines.map { String($0.prefix { !$0.isWhitespace }) }).filter(IPv4Subnet.isHostAddress)
+        let addresses = Set(lines.map { String($0.prefix { !$0.isWhitespace }) }).filter {
+            IPv4Address($0)?.isHostAddress == true
+        }
         guard addresses.isEmpty else { return addresses.sorted() }
         throw MachineError.failed(
             lines.isEmpty

@@ -14,7 +14,7 @@ struct NetworkRules: Sendable {
     /// The addresses of the machines that install their software, and may reach everything meanwhile.
     var provisioning: [String] = []
     /// The destinations to which the host has a route of their own.
-    var routes: [IPv4Subnet] = []
+    var routes: [IPv4Block] = []
 
     /// The port of the guard's name server, which takes the place of port 53.
     static let namePort = 27353
@@ -93,13 +93,13 @@ struct NetworkRules: Sendable {
 
     func addresses(of host: String) -> [String] {
         if host == Allowance.hostName { return [site.gateway] }
-        return policy.addresses[host] ?? (IPv4Subnet.number(host) == nil ? [] : [host])
+        return policy.addresses[host] ?? (IPv4Address(host) == nil ? [] : [host])
     }
 
     /// An office may have public addresses. Routes that are wider than /8 are a VPN's default route.
     private var internet: [String] {
         guard policy.allowed.contains(.internet) else { return [] }
-        let connected = Set(routes.filter { $0.prefix >= 8 }.compactMap { IPv4Block($0.networkText) })
+        let connected = Set(routes.filter { $0.length >= 8 })
             .filter { route in !Self.privateBlocks.contains { $0.contains(route) } }
         return (Self.privateBlocks + connected.sorted()).map { "ip daddr \($0) goto refuse" } + ["accept"]
     }

@@ -1,4 +1,5 @@
 import Foundation
+import IPAddresses
 import MachineModel
 
 /// Finds out whether ``NetworkRules`` are in force. Only root may read them, but the kernel tells everybody who sends a dropped datagram.
@@ -18,7 +19,7 @@ enum RuleProbe {
         var address = sockaddr_in()
         address.sin_family = sa_family_t(AF_INET)
         address.sin_port = UInt16(NetworkRules.namePort).bigEndian
-        address.sin_addr.s_addr = (IPv4Subnet.number(gateway) ?? 0).bigEndian
+        address.sin_addr.s_addr = (IPv4Address(gateway)?.number ?? 0).bigEndian
         return withUnsafeBytes(of: address) { bytes in
             let target = bytes.bindMemory(to: sockaddr.self).baseAddress
             return sendto(descriptor, [UInt8](content), content.count, 0, target, socklen_t(bytes.count)) < 0 && errno == EPERM

@@ -37,6 +37,11 @@ struct HostShell: Sendable {
         throw MachineError.failed("\(what) failed: \(output.isEmpty ? end : String(output))")
     }
 
+    /// Removes folders with files that belong to root.
+    func removeFolders(_ paths: [String]) async throws {
+        try await run(#"rm -rf -- "$@""#, paths, doing: "removing \(paths.joined(separator: ", "))")
+    }
+
     /// Runs a script in a container that exists only meanwhile. A volume receives its output, then its exit status and ``end``.
     ///
     /// libvirt can fail to notice the start or the end of a container that runs only for milliseconds. So the container waits until this

@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import Libvirt
 import MachineHost
@@ -97,7 +98,7 @@ extension ImageCache {
             }
         } catch MachineError.libvirtUnavailable { return }
         guard let folder else { return }
-        try await HostShell(host: host).run("rm -rf -- \"$1\"", [folder], doing: "removing \(folder)")
+        try await HostShell(host: host).removeFolders([folder])
     }
 
     private var containerHost: LibvirtHost { LibvirtHost(uri: LibvirtHost.containerURI) }

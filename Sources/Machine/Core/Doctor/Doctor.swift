@@ -240,9 +240,9 @@ public struct Doctor: Sendable {
                     return [Finding(.good, "network", "\"\(name)\" has \(network.subnet)")]
                 }
                 let subnet = try LabNetwork.freeSubnet(connection)
-                guard subnet == IPv4Subnet.standard else {
+                guard subnet == MachineSubnet.standard else {
                     return [
-                        Finding(.warning, "network", "\(IPv4Subnet.standard) is taken; the lab network will have \(subnet)")
+                        Finding(.warning, "network", "\(MachineSubnet.standard) is taken; the lab network will have \(subnet)")
                     ]
                 }
                 return [Finding(.good, "network", "\(subnet) is free")]

@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import Libvirt
 import MachineHost
@@ -98,7 +99,7 @@ struct ContainerDriver: DomainDriver {
             return folder
         }
         guard let folder else { return }
-        try await HostShell(host: host).run("rm -rf -- \"$1\"", [folder.path], doing: "removing \(folder.path)")
+        try await HostShell(host: host).removeFolders([folder.path])
     }
 
     func saveChanges(as layer: CustomLayer, work: URL) async throws -> UInt64 {

@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import Libvirt
 import MachineHost
@@ -145,7 +146,7 @@ extension DomainDriver {
         defer { withExtendedLifetime(lock) {} }
         let mac = try requireMAC()
         try await host.perform { [self] connection in
-            let subnet = configuration.hostOnlyCIDR.flatMap { try? IPv4Subnet($0) }
+            let subnet = configuration.hostOnlyCIDR.flatMap { try? MachineSubnet($0) }
             try LabNetwork.ensure(connection, name: networkName, cidr: subnet)
                 .restore(names: store.libvirtNames.reservations(name), mac: mac, address: configuration.ipAddress)
             for network in privateNetworks { try network.ensure(connection) }
@@ -158,7 +159,7 @@ extension DomainDriver {
     func configureCards() async throws {
         guard configuration.system == nil else { return }
         for (index, card) in (configuration.cards ?? []).enumerated() {
-            let arguments = ["eth\(index + 1)", card.mac, "\(card.address ?? "")/\(card.subnet.prefix)", "\(card.mtu)"]
+            let arguments = ["eth\(index + 1)", card.mac, "\(card.address ?? "")/\(card.subnet.block.length)", "\(card.mtu)"]
             try await shell().check(
                 ShellScript(PackageResources.configure_card_sh).text(with: arguments), doing: "configuring \(arguments[0])")
         }

@@ -1,6 +1,7 @@
 import Foundation
 import MachineHost
 import MachineModel
+import PortProbing
 import Processes
 
 /// Controls the host behind a machine.

@@ -2,6 +2,7 @@ import DockerAPIClient
 import Foundation
 import MachineHost
 import MachineModel
+import PortProbing
 
 /// A machine that docker-machine created with a driver that this program does not have, such as `digitalocean` or the real VirtualBox.
 ///

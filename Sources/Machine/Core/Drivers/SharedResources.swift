@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import Libvirt
 import MachineHost
@@ -79,11 +80,11 @@ struct SharedResources: Sendable {
     func reserveAddresses(
         for request: CreateRequest, _ configuration: DriverConfiguration,
         record: @escaping @Sendable (DriverConfiguration) throws -> Void
-    ) async throws -> (DriverConfiguration, IPv4Subnet) {
+    ) async throws -> (DriverConfiguration, MachineSubnet) {
         let lock = try await FileLock.acquire(store.networkLock)
         defer { withExtendedLifetime(lock) {} }
         let names = store.libvirtNames
-        let reserved: (configuration: DriverConfiguration, subnet: IPv4Subnet) = try await host.perform { [store] connection in
+        let reserved: (configuration: DriverConfiguration, subnet: MachineSubnet) = try await host.perform { [store] connection in
             var configuration = configuration
             let name =
                 try request.network ?? LabNetwork.name(for: request.cidr, address: request.address, in: store, connection)

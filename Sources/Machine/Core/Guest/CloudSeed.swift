@@ -8,7 +8,7 @@ import Processes
 /// This program's part is a boot hook in the vendor data. So the user's data stay as they are, and none of their keys can replace it.
 struct CloudSeed {
     let configuration: DriverConfiguration
-    let subnet: IPv4Subnet
+    let subnet: MachineSubnet
     let publicKey: String
     let userData: UserData?
 
@@ -32,15 +32,15 @@ struct CloudSeed {
 
     /// The cards have fixed addresses, because a lease would expire in a checkpoint. Their names are those of the guest image.
     private var cards: [[String: Any]] {
-        let gateway = IPv4Subnet.text(subnet.host)
+        let gateway = subnet.gateway.description
         let first: [String: Any] = [
-            "type": "static", "address": "\(configuration.ipAddress)/\(subnet.prefix)", "gateway": gateway,
+            "type": "static", "address": "\(configuration.ipAddress)/\(subnet.block.length)", "gateway": gateway,
             "dns_nameservers": [gateway],
         ]
         let further = (configuration.cards ?? []).enumerated().map { index, card -> [String: Any] in
             [
                 "type": "physical", "name": "eth\(index + 1)", "mac_address": card.mac, "mtu": card.mtu,
-                "subnets": [["type": "static", "address": "\(card.address ?? "")/\(card.subnet.prefix)"]],
+                "subnets": [["type": "static", "address": "\(card.address ?? "")/\(card.subnet.block.length)"]],
             ]
         }
         return [["type": "physical", "name": "eth0", "mac_address": configuration.macAddress ?? "", "subnets": [first]]] + further

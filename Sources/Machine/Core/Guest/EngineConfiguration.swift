@@ -10,7 +10,7 @@ struct EngineConfiguration: Sendable {
     /// A registry mirror in addition to those of the options.
     var mirror: String?
     /// The machine's private network, which no proxy reaches.
-    var network: IPv4Subnet?
+    var network: MachineSubnet?
     /// The port of an engine that serves TLS itself.
     var port = 2376
     /// The `daemon.json` of the machine's ``CustomLayer``.
@@ -119,7 +119,7 @@ struct EngineConfiguration: Sendable {
 
     /// Adds the machine's network to a list of hosts that are reached without a proxy.
     private func excluding(_ hosts: String) -> String {
-        [hosts, network?.networkText ?? ""].filter { !$0.isEmpty }.joined(separator: ",")
+        [hosts, network?.block.description ?? ""].filter { !$0.isEmpty }.joined(separator: ",")
     }
 
     /// The guest replaces `@DOCKERD@` by the program's path.

@@ -1,6 +1,7 @@
 import Foundation
 import MachineHost
 import MachineModel
+import PortProbing
 import Processes
 
 /// Connects to a machine with the system's `ssh`.

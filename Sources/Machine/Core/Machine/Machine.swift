@@ -1,8 +1,10 @@
+import Basics
 import DockerAPIClient
 import Foundation
 import Libvirt
 import MachineHost
 import MachineModel
+import PortProbing
 import Processes
 
 /// One machine of the store: its saved configuration, and the driver that controls its host.

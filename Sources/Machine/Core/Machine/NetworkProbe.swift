@@ -1,7 +1,10 @@
+import Basics
 import Foundation
 import MachineHost
 import MachineModel
 import MachineRegistry
+import PortProbing
+import Processes
 
 /// Finds out whether this computer's firewall blocks a machine: lets the machine connect to ports that this computer reaches itself.
 struct NetworkProbe: Sendable {
@@ -52,22 +55,20 @@ struct NetworkProbe: Sendable {
     }
 
     private static func answering(_ targets: [Target]) async -> [Target] {
-        let open = await withTaskGroup(of: Target?.self) { group in
-            for target in targets.prefix(16) {
-                // Machines answer at once, or are off.
-                let timeout = Duration.milliseconds(target.port == 22 ? 300 : 3000)
-                group.addTask { await TCPProbe.connects(host: target.host, port: target.port, timeout: timeout) ? target : nil }
-            }
-            return await group.reduce(into: Set<Target?>()) { $0.insert($1) }
+        let tried = Array(targets.prefix(16))
+        let answers = await mapConcurrently(tried) { target in
+            // Machines answer at once, or are off.
+            await TCPProbe.connects(host: target.host, port: target.port, timeout: .milliseconds(target.port == 22 ? 300 : 3000))
         }
-        return targets.filter(open.contains)
+        return zip(tried, answers).filter { $1 }.map(\.0)
     }
 
     /// Returns the targets that the machine does not reach; nil if it gets no address.
     private func failing(_ targets: [Target]) async throws -> Set<Target>? {
         let shell = try await machine.driver.shell()
-        let program = machine.configuration.driver.system == nil ? "perl -e '\(Self.program)'" : Self.programOfSystems
-        let script = "\(program) \(targets.map(\.text).joined(separator: " "))"
+        let seconds = machine.configuration.driver.system == nil ? "5" : "10"
+        let program = ShellScript(PackageResources.probe_ports_sh).text
+        let script = ShellWord.quote(all: ["bash", "-c", program, "probe-ports", seconds] + targets.map(\.text))
         // A machine that boots asks for its address meanwhile, which takes an emulated one long on a busy host.
         let outcome = try await poll(timeout: .seconds(120), every: .seconds(1)) {
             let lines = try await shell.check(script, doing: "trying the network of \"\(machine.name)\"").split(separator: "\n")
@@ -76,26 +77,6 @@ struct NetworkProbe: Sendable {
         if outcome.result == nil, let error = outcome.lastError { throw error }
         return outcome.result
     }
-
-    /// Connects to all arguments at once, and prints those that do not answer in 5 seconds. Every fork has Perl in its memory.
-    private static let program = #"""
-        socket(U, 2, 2, 0);
-        ioctl(U, 0x8915, my $request = pack("a16 x24", "eth0")) or print("no address\n"), exit;
-        for (@ARGV) {
-            next if fork;
-            my ($host, $port) = split /:/;
-            $SIG{ALRM} = sub {};
-            alarm 5;
-            socket(S, 2, 1, 0);
-            connect(S, pack("S n C4 x8", 2, $port, split /\./, $host)) or print "$_\n";
-            exit;
-        }
-        1 while wait > 0;
-        """#
-
-    /// The same for cloud images, which have a fixed address, and may lack Perl.
-    private static let programOfSystems =
-        #"bash -c 'for to; do timeout 10 bash -c "</dev/tcp/${to/://}" || echo "$to" & done; wait' bash"#
 }
 
 extension DriverConfiguration {

@@ -4,6 +4,7 @@ import Libvirt
 import MachineHost
 import MachineModel
 import MachineRegistry
+import PortProbing
 import Processes
 
 /// Configures a machine's guest and its engine, and waits until both are ready.
@@ -134,7 +135,7 @@ struct Provisioner: Sendable {
         return EngineConfiguration(
             provider: machine.configuration.driverName, options: options.engine,
             mirror: gateway.map { ImageRegistry(store: machine.store, address: $0).url(port: configuration.registryPort) },
-            network: configuration.hostOnlyCIDR.flatMap { try? IPv4Subnet($0) }, port: machine.enginePort,
+            network: configuration.hostOnlyCIDR.flatMap { try? MachineSubnet($0) }, port: machine.enginePort,
             provisioned: daemonFile,
             isMirrorInsecure: gateway.map(takesInsecureMirror) ?? false)
     }

@@ -1,4 +1,5 @@
 import Foundation
+import IPAddresses
 import MachineHost
 import MachineModel
 
@@ -17,7 +18,7 @@ extension Machines {
             }
         }
         var policy = policy
-        for case .port(let host, _) in policy.allowed where host != Allowance.hostName && IPv4Subnet.number(host) == nil {
+        for case .port(let host, _) in policy.allowed where host != Allowance.hostName && IPv4Address(host) == nil {
             policy.addresses[host] = try await NameLookup.addresses(of: host)
         }
         try store.save(policy, of: name)

@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import GoTemplate
 import Libvirt
@@ -179,7 +180,7 @@ extension Machines {
     /// Adds the addresses to the configuration of a new machine, and returns the subnet of the first one.
     func reserveAddresses(
         for request: CreateRequest, _ configuration: inout HostConfiguration, _ resources: SharedResources
-    ) async throws -> IPv4Subnet {
+    ) async throws -> MachineSubnet {
         let (driver, subnet) = try await resources.reserveAddresses(for: request, configuration.driver) {
             [configuration] driver in
             var configuration = configuration

@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import Libvirt
 import MachineHost
@@ -41,7 +42,7 @@ extension Machines {
             return try shared.path
         }
         guard let folder else { return }
-        try await HostShell(host: containerHost).run("rm -rf -- \"$1\"", [folder], doing: "removing \(folder)")
+        try await HostShell(host: containerHost).removeFolders([folder])
     }
 
     private typealias Document = (user: String, xml: String)

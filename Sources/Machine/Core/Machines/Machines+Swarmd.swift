@@ -1,3 +1,4 @@
+import Basics
 import DockerAPI
 import DockerAPIClient
 import MachineHost
@@ -20,7 +21,7 @@ extension Machines {
         let outdated = await withOtherSwarmd(among: store.names())
         guard !outdated.isEmpty else { return }
         let candidates = Set(outdated + names).sorted()
-        let managers = Dictionary(uniqueKeysWithValues: zip(candidates, try await mapConcurrently(candidates, managerIDs)))
+        let managers = Dictionary(uniqueKeysWithValues: zip(candidates, await mapConcurrently(candidates, managerIDs)))
         let swarms = Set(names.flatMap { managers[$0] ?? [] })
         let nodes = outdated.filter { names.contains($0) || managers[$0]?.isDisjoint(with: swarms) == false }
         for name in nodes where !names.contains(name) { log("\"\(name)\" is in the same swarm, so it gets the new swarmd, too.") }
@@ -31,7 +32,7 @@ extension Machines {
     ///
     /// - Throws: the first error, after all machines were tried. A machine whose new swarmd does not start continues with its own.
     public func updateSwarmd(together names: [String], log: @escaping Log) async throws {
-        let roles = try await mapConcurrently(names) { name in
+        let roles = await mapConcurrently(names) { name in
             try? await EngineClient(machine(name).endpoint()).ping(timeout: .seconds(20))
         }
         let managers = zip(names, roles).filter { $1 == "active/manager" }.map(\.0)

@@ -1,3 +1,4 @@
+import Basics
 import DockerAPIClient
 import Foundation
 import Libvirt
@@ -106,8 +107,8 @@ extension Machines {
     /// - Parameters:
     ///   - subnet: the network of the first machines that fork the template.
     ///   - daemonFile: the settings of the template's ``CustomLayer``.
-    func templateBuilder(for request: CreateRequest, subnet: IPv4Subnet, daemonFile: String? = nil) -> TemplateBuilder {
-        let registry = ImageRegistry(store: store, address: IPv4Subnet.text(subnet.host))
+    func templateBuilder(for request: CreateRequest, subnet: MachineSubnet, daemonFile: String? = nil) -> TemplateBuilder {
+        let registry = ImageRegistry(store: store, address: subnet.gateway.description)
         return TemplateBuilder(
             host: host, store: store, timeout: request.timeout,
             engine: EngineConfiguration(
@@ -131,7 +132,7 @@ extension Machines {
             try pool.removeCustomLayer(digest)
             return layer.isLight ? try pool.path(of: layer) : nil
         }
-        if let folder { try await HostShell(host: containerHost).run("rm -rf -- \"$1\"", [folder], doing: "removing \(folder)") }
+        if let folder { try await HostShell(host: containerHost).removeFolders([folder]) }
     }
 
     /// Removes a template.

@@ -34,9 +34,14 @@ public struct HostFirewall: Sendable, Equatable {
     var mayBlockPeers: Bool { filtersBridges && (hasUFW || hasDocker) }
 
     /// Returns the command that lets other computers reach a TCP port; nil if no firewall is known.
-    public func opening(port: Int) -> String? {
-        if hasUFW { return "sudo ufw allow \(port)/tcp" }
-        return hasFirewalld ? "sudo firewall-cmd --permanent --add-port=\(port)/tcp && sudo firewall-cmd --reload" : nil
+    public func opening(ports: [Int]) -> String? {
+        if hasUFW { return Self.openingWithUFW(ports: ports) }
+        let options = ports.map { "--add-port=\($0)/tcp" }.joined(separator: " ")
+        return hasFirewalld ? "sudo firewall-cmd --permanent \(options) && sudo firewall-cmd --reload" : nil
+    }
+
+    public static func openingWithUFW(ports: [Int]) -> String {
+        "sudo ufw allow \(ports.map(String.init).joined(separator: ","))/tcp"
     }
 
     /// - Parameter registryPort: the port that the blocked machine asks.

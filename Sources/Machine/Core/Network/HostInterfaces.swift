@@ -6,15 +6,15 @@ import MachineModel
 
 /// This host's network interfaces.
 enum HostInterfaces {
-    static func subnets() -> [IPv4Subnet] {
+    static func subnets() -> [MachineSubnet] {
         var list: UnsafeMutablePointer<ifaddrs>?
         guard getifaddrs(&list) == 0 else { return [] }
         defer { freeifaddrs(list) }
-        var found: [IPv4Subnet] = []
+        var found: [MachineSubnet] = []
         var next = list
         while let entry = next?.pointee {
             if let address = ipv4(entry.ifa_addr), let mask = ipv4(entry.ifa_netmask) {
-                found.append(IPv4Subnet(host: address, prefix: mask.nonzeroBitCount))
+                found.append(MachineSubnet(gateway: IPv4Address(address), length: mask.nonzeroBitCount))
             }
             next = entry.ifa_next
         }
@@ -26,20 +26,10 @@ enum HostInterfaces {
         return if_indextoname(index, &name) != nil
     }
 
-    /// A route to a subnet, for example through a VPN.
-    struct Route: Equatable {
-        var interface: String
-        var destination: IPv4Subnet
-    }
-
     /// This host's IPv4 routes.
-    static func routes() -> [Route] { routes(in: String(kernelFile: "/proc/net/route")) }
+    static func routes() -> [KernelRoute] { routes(in: String(kernelFile: "/proc/net/route")) }
 
-    static func routes(in table: String) -> [Route] {
-        table.split(separator: "\n").compactMap { KernelRoute(line: $0) }.map {
-            Route(interface: $0.interface, destination: IPv4Subnet(host: $0.destination.base, prefix: $0.destination.length))
-        }
-    }
+    static func routes(in table: String) -> [KernelRoute] { table.split(separator: "\n").compactMap { KernelRoute(line: $0) } }
 
     private static func ipv4(_ address: UnsafeMutablePointer<sockaddr>?) -> UInt32? {
         guard let address, address.pointee.sa_family == sa_family_t(AF_INET) else { return nil }

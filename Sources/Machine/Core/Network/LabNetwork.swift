@@ -1,4 +1,5 @@
 import Foundation
+import IPAddresses
 import Libvirt
 import MachineHost
 import MachineModel
@@ -9,7 +10,7 @@ import MachineModel
 /// its last one. All calls block.
 struct LabNetwork: Sendable {
     let network: Network
-    let subnet: IPv4Subnet
+    let subnet: MachineSubnet
 
     /// An address that the network's DHCP server gives to a MAC address.
     struct Address: Sendable, Equatable {
@@ -33,7 +34,7 @@ struct LabNetwork: Sendable {
     /// - Parameters:
     ///   - cidr: the required subnet; nil selects 192.168.99.1/24, or the next free one.
     ///   - avoiding: subnets that do not count as free, unless there is no other.
-    static func ensure(_ connection: Connection, name: String, cidr: IPv4Subnet?, avoiding: [IPv4Subnet] = []) throws
+    static func ensure(_ connection: Connection, name: String, cidr: MachineSubnet?, avoiding: [MachineSubnet] = []) throws
         -> LabNetwork
     {
         if let existing = try connection.network(named: name) {
@@ -52,9 +53,9 @@ struct LabNetwork: Sendable {
         }
         let subnet = try cidr ?? freeSubnet(connection, avoiding: avoiding)
         for other in try connection.networks() where try other.isActive {
-            guard let taken = Self.subnet(inXML: try other.xml()), taken.overlaps(subnet) else { continue }
+            guard let taken = Self.subnet(inXML: try other.xml()), taken.block.overlaps(subnet.block) else { continue }
             throw MachineError.failed(
-                "the subnet \(subnet.networkText) overlaps \(taken) of the libvirt network \"\(other.name)\": choose another subnet, "
+                "the subnet \(subnet.block) overlaps \(taken) of the libvirt network \"\(other.name)\": choose another subnet, "
                     + "or remove the machines of that network")
         }
         let network = try connection.defineNetwork(xml: xml(name: name, subnet: subnet))
@@ -65,7 +66,7 @@ struct LabNetwork: Sendable {
             try? network.undefine()
             guard let route = blockingRoute(to: subnet) else { throw explaining(error) }
             throw MachineError.failed(
-                "the machines' network cannot have the subnet \(subnet.networkText), because this computer reaches it through "
+                "the machines' network cannot have the subnet \(subnet.block), because this computer reaches it through "
                     + "\(route.interface), perhaps a VPN: choose another subnet (--libvirt-cidr; in a lab file: network), or none to get a free one"
             )
         }
@@ -73,10 +74,12 @@ struct LabNetwork: Sendable {
     }
 
     /// Returns the name of a store's open network for a subnet or an address. Its first network takes whatever no other one has, if it can.
-    static func name(for cidr: IPv4Subnet?, address: String?, in store: MachineStore, _ connection: Connection) throws -> String {
+    static func name(for cidr: MachineSubnet?, address: String?, in store: MachineStore, _ connection: Connection) throws
+        -> String
+    {
         let first = store.network
         guard cidr != nil || address != nil else { return first }
-        func fits(_ subnet: IPv4Subnet) -> Bool { cidr.map { $0 == subnet } ?? subnet.canHold(address ?? "") }
+        func fits(_ subnet: MachineSubnet) -> Bool { cidr.map { $0 == subnet } ?? subnet.canHold(address ?? "") }
         let own = try connection.networks().filter { network in
             let name = network.name
             return (name == first || name.hasPrefix("\(first)+") || store.libvirtNames.owns(network: name))
@@ -88,8 +91,8 @@ struct LabNetwork: Sendable {
     }
 
     /// The route that keeps libvirt from starting a network with this subnet.
-    private static func blockingRoute(to subnet: IPv4Subnet) -> HostInterfaces.Route? {
-        HostInterfaces.routes().first { $0.destination.network == subnet.network && $0.destination.prefix == subnet.prefix }
+    private static func blockingRoute(to subnet: MachineSubnet) -> KernelRoute? {
+        HostInterfaces.routes().first { $0.destination == subnet.block }
     }
 
     private func start() throws {
@@ -109,9 +112,9 @@ struct LabNetwork: Sendable {
     var obstacle: String? {
         guard let route = Self.blockingRoute(to: subnet) else { return nil }
         return
-            "the network \"\(network.name)\" cannot start, because this computer reaches its subnet \(subnet.networkText) through "
+            "the network \"\(network.name)\" cannot start, because this computer reaches its subnet \(subnet.block) through "
             + "\(route.interface), perhaps a VPN. End that connection, or remove the route: "
-            + "sudo ip route del \(route.destination.networkText) dev \(route.interface)"
+            + "sudo ip route del \(route.destination) dev \(route.interface)"
     }
 
     /// Returns true for the name of a store's own network, and false for another libvirt network.
@@ -121,7 +124,7 @@ struct LabNetwork: Sendable {
         try connection.network(named: name).map(LabNetwork.init)
     }
 
-    private init(network: Network, subnet: IPv4Subnet) {
+    private init(network: Network, subnet: MachineSubnet) {
         self.network = network
         self.subnet = subnet
     }
@@ -136,7 +139,7 @@ struct LabNetwork: Sendable {
     }
 
     /// The host's address, where machines find their gateway, name server and image registry.
-    var gateway: String { IPv4Subnet.text(subnet.host) }
+    var gateway: String { subnet.gateway.description }
 
     func reservations() throws -> [Reservation] { Self.reservations(of: try addresses()) }
 
@@ -167,25 +170,26 @@ struct LabNetwork: Sendable {
         // Other guests on this network may lease addresses without a reservation.
         let leased = Set((try? network.leases().map(\.address)) ?? [])
         let used = Set(taken.map(\.address))
-        let chosen: UInt32
+        let chosen: IPv4Address
         if let address {
-            guard subnet.canHold(address), let number = IPv4Subnet.number(address)
-            else { throw MachineError.failed("machines in \(subnet) cannot have the address \(address)") }
+            guard subnet.canHold(address), let wanted = IPv4Address(address) else {
+                throw MachineError.failed("machines in \(subnet) cannot have the address \(address)")
+            }
             guard !used.contains(address) else {
                 throw MachineError.failed("the address \(address) is reserved for another machine")
             }
-            chosen = number
+            chosen = wanted
         } else {
-            let free = (subnet.firstMachine...subnet.lastMachine).first { number in
-                let text = IPv4Subnet.text(number)
-                return number != subnet.host && !used.contains(text) && !avoided.contains(text)
+            let free = subnet.machineRange.lazy.map { IPv4Address($0) }.first { candidate in
+                let text = candidate.description
+                return candidate != subnet.gateway && !used.contains(text) && !avoided.contains(text)
                     && (Self.isOwn(network.name) || !leased.contains(text))
             }
             guard let free else { throw MachineError.failed("all addresses of \(subnet) are taken") }
             chosen = free
         }
         let name = try Self.freeName(names, taken: taken, network: network.name)
-        let reservation = Reservation(name: name, mac: IPv4Subnet.mac(for: chosen), address: IPv4Subnet.text(chosen))
+        let reservation = Reservation(name: name, mac: chosen.machineMAC, address: chosen.description)
         try add(reservation, to: known)
         return reservation
     }
@@ -245,16 +249,16 @@ extension LabNetwork {
     ///
     /// Each address belongs to a MAC address from the beginning. After a change of these entries, libvirt replaces all firewall rules of
     /// the network, which takes half a second and interrupts connections.
-    static func xml(name: String, subnet: IPv4Subnet) -> String {
-        let hosts = subnet.preparedAddresses.map { "<host mac='\(IPv4Subnet.mac(for: $0))' ip='\(IPv4Subnet.text($0))'/>" }
+    static func xml(name: String, subnet: MachineSubnet) -> String {
+        let hosts = subnet.preparedAddresses.map { "<host mac='\($0.machineMAC)' ip='\($0)'/>" }
         return """
             <network>
               <name>\(XMLText.escape(name))</name>
               <forward mode='nat'/>
               <bridge stp='off' delay='0'/>
-              <ip address='\(IPv4Subnet.text(subnet.host))' netmask='\(IPv4Subnet.text(subnet.mask))'>
+              <ip address='\(subnet.gateway)' netmask='\(subnet.block.netmask)'>
                 <dhcp>
-                  <range start='\(IPv4Subnet.text(subnet.firstMachine))' end='\(IPv4Subnet.text(subnet.lastMachine))'/>
+                  <range start='\(IPv4Address(subnet.machineRange.lowerBound))' end='\(IPv4Address(subnet.machineRange.upperBound))'/>
                   \(hosts.joined(separator: "\n      "))
                 </dhcp>
               </ip>
@@ -271,13 +275,13 @@ extension LabNetwork {
     }
 
     /// The first IPv4 subnet with DHCP in a network XML.
-    static func subnet(inXML xml: String) -> IPv4Subnet? {
+    static func subnet(inXML xml: String) -> MachineSubnet? {
         for element in XMLReader(xml)?.elements(at: "/network/ip[dhcp]") ?? [] {
-            guard let host = element["address"].flatMap(IPv4Subnet.number) else { continue }
-            if let mask = element["netmask"].flatMap(IPv4Subnet.number) {
-                return IPv4Subnet(host: host, prefix: mask.nonzeroBitCount)
+            guard let gateway = element["address"].flatMap({ IPv4Address($0) }) else { continue }
+            let mask = element["netmask"].flatMap { IPv4Address($0) }
+            if let length = mask?.number.nonzeroBitCount ?? element["prefix"].flatMap({ Int($0) }) {
+                return MachineSubnet(gateway: gateway, length: length)
             }
-            if let prefix = element["prefix"].flatMap({ Int($0) }) { return IPv4Subnet(host: host, prefix: prefix) }
         }
         return nil
     }
@@ -292,14 +296,14 @@ extension LabNetwork {
         }
         return reader.elements(at: "/network/ip/dhcp/host").compactMap { host in
             guard let mac = host["mac"], let address = host["ip"] else { return nil }
-            let isPrepared = host["name"] == nil && IPv4Subnet.number(address).map(IPv4Subnet.mac) == mac
+            let isPrepared = host["name"] == nil && IPv4Address(address)?.machineMAC == mac
             return Address(name: host["name"] ?? names[address], mac: mac, address: address, isPrepared: isPrepared)
         }
     }
 
     /// The first /24 from 192.168.99.1 downwards that overlaps neither a host interface nor another libvirt network, and to which this
     /// host has no route.
-    static func freeSubnet(_ connection: Connection, avoiding: [IPv4Subnet] = []) throws -> IPv4Subnet {
+    static func freeSubnet(_ connection: Connection, avoiding: [MachineSubnet] = []) throws -> MachineSubnet {
         let taken = try HostInterfaces.subnets() + connection.networks().compactMap { subnet(inXML: try $0.xml()) }
         let routes = HostInterfaces.routes()
         guard let free = firstFree(besides: taken + avoiding, routes: routes) ?? firstFree(besides: taken, routes: routes) else {
@@ -308,11 +312,11 @@ extension LabNetwork {
         return free
     }
 
-    static func firstFree(besides taken: [IPv4Subnet], routes: [HostInterfaces.Route] = []) -> IPv4Subnet? {
+    static func firstFree(besides taken: [MachineSubnet], routes: [KernelRoute] = []) -> MachineSubnet? {
         // Wider routes do no harm, because the most specific one wins.
-        let taken = taken + routes.map(\.destination).filter { $0.prefix >= 24 }
+        let blocks = taken.map(\.block) + routes.map(\.destination).filter { $0.length >= 24 }
         return ((1...99).reversed() + (100...254))
-            .map { IPv4Subnet(host: 0xC0A8_0001 | UInt32($0) << 8, prefix: 24) }
-            .first { candidate in !taken.contains { $0.overlaps(candidate) } }
+            .map { MachineSubnet(gateway: IPv4Address(0xC0A8_0001 | UInt32($0) << 8), length: 24) }
+            .first { candidate in !blocks.contains(where: candidate.block.overlaps) }
     }
 }

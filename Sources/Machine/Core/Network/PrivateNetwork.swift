@@ -1,4 +1,5 @@
 import Foundation
+import IPAddresses
 import Libvirt
 import MachineHost
 import MachineModel
@@ -38,9 +39,10 @@ struct PrivateNetwork: Sendable {
     ///   - first: the address of the machine's first card. The new one ends with the same number if it can.
     ///   - avoided: addresses that machines will ask for.
     func reserve(for machine: String, like first: String, avoiding avoided: Set<String>) throws -> NetworkCard {
-        let (subnet, taken) = (card.subnet, Set(owners.filter { $0.value != machine }.keys))
-        let alike = subnet.network + ((IPv4Subnet.number(first) ?? 0) & 0xff)
-        let free = ([alike] + Array(subnet.firstMachine...subnet.lastMachine)).map(IPv4Subnet.text)
+        let subnet = card.subnet
+        let taken = Set(owners.filter { $0.value != machine }.keys)
+        let alike = subnet.block.base + ((IPv4Address(first)?.number ?? 0) & 0xff)
+        let free = ([alike] + subnet.machineRange).map { IPv4Address($0).description }
             .first { subnet.canHold($0) && !taken.contains($0) && !avoided.contains($0) }
         guard let address = card.address ?? free else {
             throw MachineError.failed("all addresses of \(card.subnetText) are taken")

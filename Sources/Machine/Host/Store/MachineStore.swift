@@ -119,9 +119,17 @@ public struct MachineStore: Sendable {
     /// A lock for something that all stores of this host share. The package creates a folder for the locks of all users; without it,
     /// only stores with the same cache are protected from each other.
     private func hostLock(_ name: String) -> URL {
-        let shared = "/run/lock/swarmlab"
-        return FileManager.default.isWritableFile(atPath: shared)
-            ? URL(filePath: shared).appending(path: name) : cache.appending(path: ".\(name).lock")
+        FileManager.default.isWritableFile(atPath: Self.hostLocks.path)
+            ? Self.hostLocks.appending(path: name) : cache.appending(path: ".\(name).lock")
+    }
+
+    private static let hostLocks = URL(filePath: "/run/lock/swarmlab")
+
+    /// Removes the lock files of all users. Call it only when none of them has a machine.
+    package static func removeHostLocks() {
+        for name in (try? FileManager.default.contentsOfDirectory(atPath: hostLocks.path)) ?? [] {
+            unlink(hostLocks.appending(path: name).path)
+        }
     }
 
     /// Creates a folder and its parents with mode 0700.

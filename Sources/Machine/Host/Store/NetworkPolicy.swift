@@ -25,6 +25,8 @@ public struct NetworkPolicy: Codable, Sendable, Equatable {
 extension MachineStore {
     private var closedNetworks: URL { root.appending(path: "closed") }
 
+    package var closedNetworkNames: [String] { (try? FileManager.default.contentsOfDirectory(atPath: closedNetworks.path)) ?? [] }
+
     package func folder(ofClosedNetwork name: String) -> URL { closedNetworks.appending(path: name) }
 
     private func policyFile(of network: String) -> URL { folder(ofClosedNetwork: network).appending(path: "policy.json") }
@@ -46,8 +48,7 @@ extension MachineStore {
 
     /// Returns the name of a lab's closed network, which need not exist in libvirt; nil if the lab is open.
     package func closedNetwork(of owner: String) -> String? {
-        let networks = (try? FileManager.default.contentsOfDirectory(atPath: closedNetworks.path)) ?? []
-        return networks.first { (try? policy(of: $0))?.owner == owner }
+        closedNetworkNames.first { (try? policy(of: $0))?.owner == owner }
     }
 
     /// Forgets the policy of a lab's network, unless a machine is still on it.

@@ -57,10 +57,12 @@ public struct ParkingLot: Sendable {
 
     /// The subnets that an instance leaves to the parked machines of other stores. The user's own store takes any, because tutorials expect
     /// the first one.
-    package var subnetsOfOthers: [IPv4Subnet] {
+    package var subnetsOfOthers: [MachineSubnet] {
         guard store.instanceName != nil else { return [] }
         let others = Self.all(around: store).filter { $0.store.root != store.root }
-        return others.flatMap(\.entries).compactMap { $0.machines.first?.driver.hostOnlyCIDR }.compactMap { try? IPv4Subnet($0) }
+        return others.flatMap(\.entries).compactMap { $0.machines.first?.driver.hostOnlyCIDR }.compactMap {
+            try? MachineSubnet($0)
+        }
     }
 
     /// The folders that an interruption has left. Only the holder of the exclusive ``lock`` can tell them from work in progress.

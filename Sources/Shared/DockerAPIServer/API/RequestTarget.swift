@@ -1,4 +1,5 @@
 import DockerAPI
+import HTTPFraming
 
 /// The path, API version and query of a request, decoded like Go's HTTP server does.
 package struct RequestTarget: Equatable {

@@ -1,4 +1,5 @@
 import DockerAPI
+import HTTPFraming
 import NIOCore
 
 /// A response that the gateway creates itself.

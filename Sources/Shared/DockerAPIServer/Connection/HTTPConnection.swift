@@ -1,3 +1,4 @@
+import HTTPFraming
 import NIOCore
 
 /// An HTTP connection with async reads and writes, for one reader and one writer at a time.

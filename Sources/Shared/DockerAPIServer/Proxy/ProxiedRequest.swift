@@ -1,4 +1,5 @@
 import DockerAPI
+import HTTPFraming
 import NIOCore
 
 /// Forwards one request to the engine, and the response back, byte for byte.

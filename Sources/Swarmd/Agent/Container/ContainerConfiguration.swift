@@ -1,4 +1,5 @@
 import DockerAPI
+import IPAddresses
 import SwarmModel
 
 /// The body of `POST /containers/create`. Nil selects the engine's default.

@@ -1,3 +1,4 @@
+import IPAddresses
 import SwarmModel
 
 /// The used part of `GET /containers/{id}/json`.

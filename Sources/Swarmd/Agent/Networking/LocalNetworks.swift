@@ -1,3 +1,4 @@
+import Basics
 import DockerAPI
 import DockerAPIClient
 import Logging
@@ -9,7 +10,7 @@ actor LocalNetworks {
     private let engine: EngineClient
     private let logger: Logger
     /// Creations and removals run in turn, so that no task gets a network that is about to disappear.
-    private var turns = Turns()
+    private let changes = OperationLock()
 
     init(engine: EngineClient, logger: Logger) {
         self.engine = engine
@@ -23,7 +24,9 @@ actor LocalNetworks {
         var endpoints = overlays
         for (index, attachment) in task.networks.enumerated() {
             guard let spec = attachment.localSpec else { continue }
-            let id = try await turns.add { [engine] in try await engine.network(for: spec, of: attachment.networkID) }.value
+            let id = try await changes.withoutInterruption { [engine] in
+                try await engine.network(for: spec, of: attachment.networkID)
+            }
             let endpoint = ContainerEndpoint(networkID: attachment.networkID, network: id, address: nil, resolver: nil)
             endpoints.insert(endpoint, at: min(index, endpoints.count))
         }
@@ -33,12 +36,12 @@ actor LocalNetworks {
     /// - Parameter needed: returns the swarm's IDs of the networks that this node's tasks use.
     func removeAll(except needed: @escaping @Sendable () async -> Set<String>) async {
         do {
-            try await turns.add { [engine] in
+            try await changes.withoutInterruption { [engine] in
                 let (present, needed) = (try await engine.swarmNetworks(), await needed())
                 for network in present where network.isLocal && !needed.contains(network.network) {
                     try await engine.removeNetwork(network.id)
                 }
-            }.value
+            }
         } catch {
             logger.debug("cannot remove node-local networks yet", metadata: ["error": "\(error)"])
         }

@@ -1,6 +1,7 @@
 import DockerAPI
 import DockerAPIServer
 import FoundationEssentials
+import HTTPFraming
 import NIOCore
 import SwarmModel
 

@@ -1,5 +1,6 @@
 import DockerAPI
 import DockerAPIServer
+import HTTPFraming
 import NIOCore
 import SwarmModel
 

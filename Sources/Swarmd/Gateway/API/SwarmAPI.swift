@@ -1,5 +1,6 @@
 import DockerAPI
 import DockerAPIServer
+import HTTPFraming
 import NIOCore
 
 /// Answers requests about the swarm and its objects.

@@ -1,6 +1,7 @@
 import DockerAPI
 import DockerAPIServer
 import FoundationEssentials
+import HTTPFraming
 import NIOCore
 
 /// Streams the engine's events and the swarm's to a client of `GET /events`.

@@ -2,6 +2,7 @@ import DockerAPI
 import DockerAPIClient
 import DockerAPIServer
 import FoundationEssentials
+import HTTPFraming
 import NIOCore
 
 /// A container that lends its place in a swarm network to the steps of `docker build --network`.

@@ -1,6 +1,7 @@
 import DockerAPI
 import DockerAPIClient
 import DockerAPIServer
+import HTTPFraming
 import NIOCore
 import NIOHTTP1
 

@@ -1,5 +1,6 @@
 import DockerAPI
 import DockerAPIServer
+import HTTPFraming
 import NIOCore
 
 /// Decodes request bodies with the engine's checks and error texts.

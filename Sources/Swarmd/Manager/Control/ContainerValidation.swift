@@ -18,7 +18,7 @@ extension ServiceValidation {
         guard let image = container.image, !image.isEmpty else {
             throw refusal("ContainerSpec: image reference must be provided")
         }
-        guard ImageName.isValid(image) else {
+        guard ImageReference.isValid(image) else {
             throw refusal("ContainerSpec: \"\(image)\" is not a valid repository/tag")
         }
         var targets: Set<String> = []

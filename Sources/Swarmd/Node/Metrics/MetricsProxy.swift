@@ -1,4 +1,5 @@
 import Glibc
+import HTTPFraming
 import IPAddresses
 import Logging
 import NFTables
@@ -17,11 +18,15 @@ public struct MetricsProxy: Sendable {
     private let logger: Logger
 
     /// Anybody may connect, so requests are bounded in number, size and time.
-    private static let (maxClients, maxRequest, maxResponse) = (16, 16 << 10, 16 << 20)
+    private static let maxClients = 16
+    private static let maxRequest = 16 << 10
+    private static let maxResponse = 16 << 20
     private static let timeout = TimeAmount.seconds(10)
 
     public init(for node: ClusterNode, group: any EventLoopGroup, logger: Logger) {
-        (self.node, self.group, self.logger) = (node, group, logger)
+        self.node = node
+        self.group = group
+        self.logger = logger
     }
 
     /// Serves until the task is cancelled. Follows each restart of the engine, which may have changed the address.
@@ -109,14 +114,14 @@ public struct MetricsProxy: Sendable {
         try await client.executeThenClose { inbound, outbound in
             var parts = inbound.makeAsyncIterator()
             var request: [UInt8] = []
-            while Self.endOfHead(in: request) == nil {
+            while HeadScanner.endOfHead(in: request) == nil {
                 guard request.count < Self.maxRequest, let part = try await parts.next() else { return }
                 request += part.readableBytesView
             }
-            let words = String(decoding: request.prefix { $0 != UInt8(ascii: "\r") }, as: UTF8.self).split(separator: " ")
+            let head = try RequestHead(request.prefix(HeadScanner.endOfHead(in: request) ?? 0))
             // Without headers and in HTTP/1.0, the engine answers with plain text and closes the connection.
-            let response = try await ask(address, "\(words.prefix(2).joined(separator: " ")) HTTP/1.0\r\n\r\n")
-            try await outbound.write(ByteBuffer(bytes: words.first == "GET" ? await completed(response) : response))
+            let response = try await ask(address, "\(head.method) \(head.target) HTTP/1.0\r\n\r\n")
+            try await outbound.write(ByteBuffer(bytes: head.method == "GET" ? await completed(response) : response))
             // Closing would discard what is not sent yet.
             while try await parts.next() != nil {}
         }
@@ -138,12 +143,12 @@ public struct MetricsProxy: Sendable {
 
     /// Returns a response of the engine with the swarm's metrics in it.
     private func completed(_ response: [UInt8]) async -> [UInt8] {
-        guard response.starts(with: "HTTP/1.0 200".utf8), let start = Self.endOfHead(in: response) else { return response }
+        guard let start = HeadScanner.endOfHead(in: response),
+            (try? ResponseHead(response[..<start], answering: "GET"))?.status == 200
+        else { return response }
         let own = String(decoding: response[start...], as: UTF8.self)
         let body = await node.metrics()?.replacing(in: own) ?? own
         let fields = "Content-Type: text/plain; version=0.0.4; charset=utf-8\r\nContent-Length: \(body.utf8.count)"
         return Array("HTTP/1.0 200 OK\r\n\(fields)\r\n\r\n\(body)".utf8)
     }
-
-    private static func endOfHead(in bytes: [UInt8]) -> Int? { bytes.firstRange(of: Array("\r\n\r\n".utf8))?.upperBound }
 }

@@ -1,3 +1,4 @@
+import Basics
 import Logging
 import NFTables
 import Netlink
@@ -29,7 +30,7 @@ actor BalancingLayer: NetworkLayer {
     private var returnRulesError: String?
     private var destinations = StaleFlows.Destinations()
     private var engineRulesError: String?
-    private var engineRulesUpdates = Turns()
+    private let engineRulesUpdates = OperationLock()
     /// True until the engine's chains have been checked once.
     private var engineRulesAreUnknown = true
     /// True if another program has removed the engine's rules. Nil until they have been seen, because an engine need not have any.
@@ -148,7 +149,7 @@ actor BalancingLayer: NetworkLayer {
     /// Lets overlay traffic pass the engine's chains. An engine without `iptables` has no chains and drops nothing.
     private func updateEngineRules() async {
         // Two updates at once would both add what is missing.
-        _ = await engineRulesUpdates.add { await self.repairEngineRules() }.result
+        try? await engineRulesUpdates.withoutInterruption { await self.repairEngineRules() }
     }
 
     private func repairEngineRules() async {

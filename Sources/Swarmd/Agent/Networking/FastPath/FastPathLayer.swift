@@ -1,3 +1,4 @@
+import Basics
 import Logging
 import NFTables
 import Netlink
@@ -20,7 +21,7 @@ actor FastPathLayer: NetworkLayer {
     private var applied: FastPathRules?
     /// The rules that the kernel rejected last, and how often.
     private var refused: (rules: FastPathRules, count: Int)?
-    private var writes = Turns()
+    private let writes = OperationLock()
     private let wakes: AsyncStream<Void>
     private let wake: AsyncStream<Void>.Continuation
 
@@ -62,7 +63,7 @@ actor FastPathLayer: NetworkLayer {
     }
 
     /// Writes the current rules, after any write in progress.
-    func writeRules() async { _ = await writes.add { await self.write() }.result }
+    func writeRules() async { try? await writes.withoutInterruption { await self.write() } }
 
     private func write() async {
         let plan = plan

@@ -1,3 +1,4 @@
+import Basics
 import IPAddresses
 import Logging
 import NFTables
@@ -29,7 +30,7 @@ actor GatewayLayer: NetworkLayer {
     /// The router's routes to overlay networks, with their MTUs; nil if unknown.
     private var routes: [IPv4Block: Int]?
     private var failure: String?
-    private var updates = Turns()
+    private let updates = OperationLock()
 
     /// - Parameters:
     ///   - namespace: the path for the router's network namespace.
@@ -47,7 +48,7 @@ actor GatewayLayer: NetworkLayer {
         await engineNetworksChanged()
     }
 
-    func engineNetworksChanged() async { _ = await updates.add { await self.update() }.result }
+    func engineNetworksChanged() async { try? await updates.withoutInterruption { await self.update() } }
 
     func removeAll() async { await apply(NodeNetworks()) }
 

@@ -1,4 +1,4 @@
-import GoFlags
+import Basics
 import Testing
 
 @Suite("Durations in Go's notation") struct GoDurationTests {

@@ -1,6 +1,6 @@
 /// Parses the first line and the fields of a message head.
-enum HeadParser {
-    static func parse(_ bytes: some Collection<UInt8>) throws(HTTPError) -> (line: String, fields: HeaderFields) {
+package enum HeadParser {
+    package static func parse(_ bytes: some Collection<UInt8>) throws(HTTPError) -> (line: String, fields: HeaderFields) {
         var lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
             line.last == UInt8(ascii: "\r") ? line.dropLast() : line
         }

@@ -1,6 +1,6 @@
-/// Validates image names: `[domain[:port]/]path[:tag][@digest]`.
-enum ImageName {
-    static func isValid(_ text: String) -> Bool {
+extension ImageReference {
+    /// Returns true for an image name of the form `[domain[:port]/]path[:tag][@digest]`.
+    public static func isValid(_ text: String) -> Bool {
         // 64 hexadecimal digits are an image ID.
         if text.utf8.count == 64, text.utf8.allSatisfy({ isLowerHex($0) }) { return false }
         var rest = Substring(text)
@@ -8,10 +8,9 @@ enum ImageName {
             guard isDigest(rest[rest.index(after: at)...]) else { return false }
             rest = rest[..<at]
         }
-        if let colon = rest.lastIndex(of: ":"), !rest[colon...].contains("/") {
-            guard isTag(rest[rest.index(after: colon)...]) else { return false }
-            rest = rest[..<colon]
-        }
+        let (repository, tag) = split(rest)
+        guard tag.map({ isTag($0[...]) }) ?? true else { return false }
+        rest = repository[...]
         guard !rest.isEmpty, rest.utf8.count <= 255 else { return false }
         if let slash = rest.firstIndex(of: "/"), isDomain(rest[..<slash]) {
             guard isWellFormed(domain: rest[..<slash]) else { return false }
@@ -21,7 +20,7 @@ enum ImageName {
     }
 
     /// Returns true if the text before the first slash is a registry's host, and not a user of Docker Hub.
-    private static func isDomain(_ text: Substring) -> Bool {
+    static func isDomain(_ text: Substring) -> Bool {
         text == "localhost" || text.utf8.contains { $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: ":") || isUpper($0) }
     }
 
@@ -66,7 +65,8 @@ enum ImageName {
 
     private static func isDigest(_ text: Substring) -> Bool {
         guard let colon = text.firstIndex(of: ":") else { return false }
-        let (algorithm, hex) = (text[..<colon], text[text.index(after: colon)...])
+        let algorithm = text[..<colon]
+        let hex = text[text.index(after: colon)...]
         guard hex.utf8.count >= 32, hex.utf8.allSatisfy({ isHex($0) }) else { return false }
         guard algorithm != "sha256" || hex.utf8.count == 64 else { return false }
         return algorithm.utf8.split(omittingEmptySubsequences: false) { "-_+.".utf8.contains($0) }.allSatisfy { part in

@@ -31,7 +31,7 @@ public enum GoDuration {
         let milliseconds = seconds * 1000 + attoseconds / 1_000_000_000_000_000
         if milliseconds == 0 { return "0s" }
         if milliseconds < 1000 { return "\(milliseconds)ms" }
-        let (minutes, rest) = (milliseconds / 60_000, milliseconds % 60_000)
+        let (minutes, rest) = milliseconds.quotientAndRemainder(dividingBy: 60_000)
         var fraction = rest % 1000 == 0 ? "" : ".\(String(1000 + rest % 1000).dropFirst())"
         while fraction.hasSuffix("0") { fraction.removeLast() }
         let tail = "\(rest / 1000)\(fraction)s"

@@ -32,7 +32,7 @@ AS_ROOT = scripts/as-root
 help:
 	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' $(MAKEFILE_LIST) | awk -F '	' '{ printf "%-14s%s\n", $$1, $$2 }'
 	@printf '\n%s\n' 'TIER=node runs one tier, and FILTER=REGEX the tests whose names match.'
-	@echo 'See CONTRIBUTING.md for tests, and docs/reference/figures.md for benchmarks.'
+	@echo 'See CONTRIBUTING.md for tests and benchmarks.'
 
 setup: ## install the Debian packages that the programs need
 	@scripts/setup
@@ -96,9 +96,15 @@ image: package ## build the container image in .build-packages
 
 PREFIX ?= /usr/local
 
-install: ## install the built programs and labs: PREFIX=/usr/local
+# It builds nothing, because it runs as root. The tests link their debug programs into bin, and put one into the recipe of an image.
+install: ## install what `make images` has built: PREFIX=/usr/local
+	@[ "$$(realpath -m bin/lab)" = "$$(realpath -m $(RELEASE)/release/lab)" ] && cmp -s bin/swarm images/containers/swarm/root/bin/swarm \
+		|| { echo 'install: the last build was not the optimized one: run "make images" first' >&2; exit 1; }
 	scripts/build/install-files "$(DESTDIR)$(PREFIX)"
 	test -e "$(DESTDIR)$(PREFIX)/bin/docker-machine" || ln -s machine "$(DESTDIR)$(PREFIX)/bin/docker-machine"
+
+uninstall: ## remove the files of `make install`
+	scripts/build/uninstall-files "$(DESTDIR)$(PREFIX)"
 
 # --- Tests. Tests/tiers.toml describes them. ---
 
@@ -228,7 +234,13 @@ test-robustness: test-build
 test-host: sudo package
 	$(AS_ROOT) scripts/test/computers .build-packages $(COMPUTERS)
 
-# --- Benchmarks. docs/reference/figures.md has their results. ---
+# --- Benchmarks. ---
+
+# Writes docs/reference/figures.md, and the ratios in the README. It needs an idle host.
+figures: sudo setup-tests images test-ansible
+	scripts/setup --peers
+	$(AS_ROOT) Tests/Systems/images/build $(SYSTEMS)
+	$(AS_ROOT) env PATH="$(abspath .build/system-tools/bin):$$PATH" scripts/bench/figures $(SYSTEMS)/ubuntu.qcow2
 
 # The number of runs, for the benchmarks that repeat their whole measurement. RUNS=1 shows soonest whether one still works.
 RUNS =

@@ -4,6 +4,8 @@ INCLUDE=libvirt-daemon-driver-lxc
 
 try() {
     is_ordinary
+    local before
+    before=$(traces)
     run 'echo "{name: own, defaults: {role: none, create: steps}, machines: {n1: {}, n2: {}}}" >own.yaml && lab up --light own.yaml'
     serves_on_two_machines
     prints 'Created checkpoint' 'lab checkpoint own frozen'
@@ -18,4 +20,9 @@ try() {
     eventually 30 eval '! pgrep -a "dockerd|httpd"'
     run 'lab down own'
     nothing_is_left
+    # A lab on a closed network, and a machine in an instance, are still there.
+    run 'echo "{name: last, allow: [none], machines: {m1: {role: none}}}" >own.yaml && lab up --light own.yaml && rm own.yaml'
+    run 'machine -s ~/.docker/machine/instances/job7 create --light n1'
+    prints '^Removed the storage pool' 'machine uninstall -y'
+    diff <(grep -v /swarmlab/base- <<<"$before" | grep -vx /var/lib/libvirt/images/swarmlab) <(traces)
 }

@@ -57,7 +57,10 @@ enum CommandTable {
             ("Maintenance", [SetCommand.verb, UpgradeCommand.verb, ProvisionCommand.verb, RegenerateCertsCommand.verb]),
             (
                 "Host",
-                [DoctorCommand.verb, ImageCommands.verb, RegistryCommands.verb, CompletionScript.verb, GuardCommand.verb.hidden]
+                [
+                    DoctorCommand.verb, ImageCommands.verb, RegistryCommands.verb, CompletionScript.verb, UninstallCommand.verb,
+                    GuardCommand.verb.hidden,
+                ]
             ),
         ]
     }

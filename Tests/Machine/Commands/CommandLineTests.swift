@@ -33,7 +33,7 @@ import Testing
     @Test func `every command exists and has help`() throws {
         let names = """
             active config create env inspect ip kill ls mount provision regenerate-certs restart rm scp ssh start status stop upgrade \
-            url version help doctor console set completion image registry suspend resume share guard
+            url version help doctor console set completion image registry suspend resume share guard uninstall
             """.split(separator: " ").map(String.init)
         #expect(Set(CommandTable.all(program: "x").map(\.name)) == Set(names))
         for name in names where name != "help" {

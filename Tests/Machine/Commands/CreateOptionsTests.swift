@@ -157,7 +157,7 @@ import Testing
     @Test func `subnets accept host and network addresses`() throws {
         #expect(try machine("n --virtualbox-hostonly-cidr 192.168.77.5/24").cidr?.description == "192.168.77.5/24")
         #expect(try machine("n --libvirt-cidr 10.9.0.0/16").cidr?.description == "10.9.0.1/16")
-        #expect(try machine("n --libvirt-cidr 10.9.3.4/16").cidr?.networkText == "10.9.0.0/16")
+        #expect(try machine("n --libvirt-cidr 10.9.3.4/16").cidr?.block.description == "10.9.0.0/16")
         #expect(try machine("n --ip 192.168.77.20 --libvirt-cidr 192.168.77.0/24").address == "192.168.77.20")
         #expect(try machine("n -d virtualbox").cidr == nil)
     }

@@ -1,0 +1,107 @@
+"""`machine uninstall` removes all that a user's labs have created, and nothing of anybody else's."""
+
+import json
+import os
+import shutil
+from pathlib import Path
+
+import pytest
+from harness import sh
+
+IMAGES = Path(os.environ["MACHINE_CACHE_PATH"], "images")
+POOL = Path("/var/lib/libvirt/images/swarmlab")
+LAB = "name: shop\nstandIns: true\nallow: [none]\nmachines: {m1: {role: none}}\n"
+
+
+def new_home(folder: Path) -> Path:
+    """Returns a home whose store has the built images. They are behind a link, so that they outlast the test."""
+    cache = folder / ".docker/machine/cache"
+    cache.mkdir(parents=True)
+    (cache / "images").symlink_to(IMAGES)
+    return folder
+
+
+@pytest.fixture(autouse=True)
+def home(tmp_path, monkeypatch):
+    for name in ("MACHINE_CACHE_PATH", "MACHINE_STORAGE_PATH", "DOCKER_CONFIG", "XDG_CONFIG_HOME"):
+        monkeypatch.delenv(name, raising=False)
+    folder = new_home(tmp_path / "home")
+    monkeypatch.setenv("HOME", str(folder))
+    monkeypatch.setenv("DOCKER_CONFIG", str(folder / ".docker"))
+    monkeypatch.setenv("MACHINE_STORAGE_PATH", str(folder / ".docker/machine"))
+    monkeypatch.setenv("MACHINE_LIGHT", "1")
+    monkeypatch.chdir(tmp_path)
+    Path("lab.yaml").write_text(LAB)
+    return folder
+
+
+def on_the_host() -> list[str]:
+    listings = [
+        "for driver in qemu lxc; do virsh -q -c $driver:///system list --all --name; done",
+        "virsh -q net-list --all --name",
+        "virsh -q pool-list --all --name",
+        "ip -o link | cut -d: -f2 | grep -vx ' lo' || :",
+        "nft list tables | grep swarmlab || :",
+        "pgrep -af 'registry serve|machine .* guar[d]' | grep -v pgrep || :",
+        f"[ ! -e {POOL} ] || ls -A {POOL}",
+    ]
+    return [line for listing in listings for line in sh(listing).splitlines()]
+
+
+def files(folder: Path) -> list[str]:
+    return sorted(str(file.relative_to(folder)) for file in folder.rglob("*"))
+
+
+def test_nothing_stays_of_labs_instances_machines_and_the_cache(home):
+    sh("lab up lab.yaml && lab up --instance job7 lab.yaml && machine create n1 lost")
+    sh("MACHINE_LIGHT=0 lab up --instance cached lab.yaml && lab down --instance cached shop")
+    shutil.rmtree(home / ".docker/machine/machines/lost")
+
+    before = on_the_host(), files(home)
+    listing = sh("echo n | machine uninstall", status=1)
+    for expected in ("shop, job7/shop, 1 in the cache", "m1, n1, job7/m1, lost", str(POOL), "Nothing was removed"):
+        assert expected in listing
+    assert (on_the_host(), files(home)) == before
+
+    sh("echo y | machine uninstall")
+    assert on_the_host() == []
+    assert files(home) == []
+    assert any(IMAGES.iterdir())
+    assert "nothing of yours" in sh("machine uninstall")
+    assert files(home) == []
+
+
+def test_what_belongs_to_others_stays(home, tmp_path):
+    store = home / ".docker/machine"
+    other = new_home(tmp_path / "other") / ".docker/machine"
+    sh(f"machine create mine && machine -s {other} create theirs")
+    (store / "machines/cloud").mkdir()
+    (store / "machines/cloud/config.json").write_text(json.dumps({"ConfigVersion": 3, "DriverName": "digitalocean", "Driver": {}}))
+    (store / "cache/boot2docker.iso").touch()
+    (home / ".docker/config.json").write_text("{}")
+
+    output = sh("machine uninstall -y")
+    assert "stay with their keys and certificates: cloud" in output
+    assert "Kept the storage pool" in output
+    kept = [name for name in files(home / ".docker") if not name.startswith("machine/certs/") and (home / ".docker" / name).is_file()]
+    assert kept == ["config.json", "machine/cache/boot2docker.iso", "machine/machines/cloud/config.json"]
+    assert (store / "certs/ca-key.pem").exists()
+    assert sh(f"machine -s {other} ssh theirs docker run --rm busybox echo alive").endswith("alive")
+
+    sh(f"machine -s {other} uninstall -y")
+    assert on_the_host() == []
+
+
+def test_a_class_has_to_end_first(home):
+    (home / ".docker/machine/classes").mkdir()
+    (home / ".docker/machine/classes/monday.json").write_text("{}")
+    before = files(home)
+    assert "lab class down monday" in sh("machine uninstall -y", fails=True)
+    assert files(home) == before
+
+
+def test_a_folder_that_is_no_store_keeps_its_files(tmp_path):
+    (tmp_path / "project/labs").mkdir(parents=True)
+    (tmp_path / "project/labs/shop.json").touch()
+    sh("machine -s project uninstall -y")
+    assert files(tmp_path / "project") == ["labs", "labs/shop.json"]

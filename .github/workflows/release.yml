@@ -1,4 +1,4 @@
-# Builds the packages and the container image of a tag such as v0.1.0, and publishes them.
+# Builds the packages and the container image of a version tag, and publishes them.
 name: Release
 
 on:

@@ -6,6 +6,7 @@ import SwarmRPC
 import SwarmSecurity
 import SwarmSupport
 
+/// The agent's calls, which go to the parts of the active node.
 extension ClusterNode: AgentHost {
     public func clientTLS() async throws -> NIOSSLContext {
         guard let credentials = state.record?.credentials else { throw APIError(503, "the node has no certificate") }
@@ -19,41 +20,30 @@ extension ClusterNode: AgentHost {
         return membership.ownManager?.description ?? manager
     }
 
+    public func apply(_ desired: DesiredNodeState) async { await state.node?.roles.apply(desired) }
+
     public func sessionChanged(error: String?) async {
-        state.updateNode { node in
-            node.isConnected = error == nil
-            guard error == nil else { return }
-            node.refusal = nil
-            node.firstSession = node.firstSession ?? .now
-            if node.silentLeader == node.runningManager?.manager.view.current?.leader?.nodeID { node.silentLeader = nil }
-        }
+        guard let node = state.node else { return }
+        guard error == nil else { return node.session.disconnect() }
+        node.session.connect(to: node.runningManager?.manager.view.current?.leader?.nodeID)
     }
 
     public func refused(_ reason: String) async {
-        // The words of another release do not name the command that upgrades a swarm.
-        let text = reason.contains("swarmd") ? UnsupportedVersion.otherRelease.description : reason
-        guard text != state.node?.refusal else { return }
-        logger.error("the leader refuses this node: \(text)")
-        state.updateNode { $0.refusal = text }
+        guard let text = state.node?.session.refuse(for: reason) else { return }
+        environment.logger.error("the leader refuses this node: \(text)")
     }
 
     public func leaderFellSilent(at address: String) async {
         guard let node = state.node, let id = node.record.membership.managers.first(where: { $0.value == address })?.key else {
             return
         }
-        state.updateNode { $0.silentLeader = id }
-        await node.agent.worker.avoid(silentLeader: id)
+        node.session.silentLeader = id
+        await node.worker.avoid(silentLeader: id)
     }
 
     public func leaderIsBack() async {
-        state.updateNode { $0.silentLeader = nil }
-        await state.node?.agent.worker.forgetSilentLeader()
-    }
-
-    public func removed() async {
-        guard case .active(let node) = state else { return }
-        logger.notice("a manager removed this node from the swarm")
-        state = .removed(node)
+        state.node?.session.silentLeader = nil
+        await state.node?.worker.forgetSilentLeader()
     }
 
     /// Asks the leader to wait for this node during an upgrade or a restart. Before another stop, the leader takes the node's
@@ -62,10 +52,11 @@ extension ClusterNode: AgentHost {
         guard state.hasSession else { return }
         if isUpgrade { await handOverLeadership() }
         do {
-            try await makeAgent().announceStop(isUpgrade: isUpgrade)
+            try await Agent(self, worker: nil, group: environment.group, logger: environment.logger)
+                .announceStop(isUpgrade: isUpgrade)
             if !isUpgrade { try await Task.sleep(for: Timeouts.ofThisHost.drain) }
         } catch {
-            logger.notice("stopping without the leader's knowledge", metadata: ["error": "\(error)"])
+            environment.logger.notice("stopping without the leader's knowledge", metadata: ["error": "\(error)"])
         }
     }
 
@@ -75,11 +66,11 @@ extension ClusterNode: AgentHost {
         do {
             guard let runtime = state.node?.runningManager, let successor = try await runtime.successor() else { return }
             // The agent may notice only later that its session with this manager has ended.
-            state.updateNode { $0.isConnected = false }
+            state.node?.session.disconnect()
             try await runtime.members.moveLeader(to: successor, within: timeouts.connection)
             _ = try await hasSession(within: timeouts.leaderDiscovery)
         } catch {
-            logger.notice("no other manager has taken over before the upgrade", metadata: ["error": "\(error)"])
+            environment.logger.notice("no other manager has taken over before the upgrade", metadata: ["error": "\(error)"])
         }
     }
 
@@ -88,44 +79,5 @@ extension ClusterNode: AgentHost {
         let end = ContinuousClock.now + limit
         while !state.hasSession, .now < end { try await Task.sleep(for: Timeouts.ofThisHost.poll) }
         return state.hasSession
-    }
-
-    var managerClient: ManagerClient { ManagerClient(host: self, group: group) }
-
-    /// - Parameter worker: nil for an agent that only notifies the leader.
-    func makeAgent(_ worker: Worker? = nil) -> Agent { Agent(self, worker: worker, group: group, logger: logger) }
-
-    /// - Parameter nodeID: empty if the certificate is sealed or lost. Such a worker can still remove the swarm's containers.
-    func makeWorker(nodeID: String, tunnelKey: TunnelKey?) -> Worker {
-        let configuration = Worker.Configuration(
-            nodeID: nodeID, engineSocket: engineSocket, stateDirectory: files.tasks, runDirectory: files.taskFiles)
-        let networks = makeDataPlane(nodeID: nodeID, tunnelKey: tunnelKey)
-        return Worker(configuration, networks: networks, group: group, logger: logger, now: environment.now) {
-            await self.lastDescription()
-        }
-    }
-
-    private func makeDataPlane(nodeID: String, tunnelKey: TunnelKey?) -> any DataPlane {
-        guard hasOverlayNetworks else { return NoDataPlane() }
-        do {
-            return try Overlay.ofThisHost(
-                nodeID: nodeID, engineSocket: engineSocket, file: files.networks, routerNamespace: files.routerNamespace,
-                tunnelKey: tunnelKey,
-                hostAddresses: HostNetworks.singleAddresses, group: group, logger: logger)
-        } catch {
-            logger.error("overlay networks are unavailable on this node", metadata: ["error": "\(error)"])
-            return NoDataPlane()
-        }
-    }
-
-    /// Returns the node's key for encrypted networks, made if necessary; nil if that fails.
-    func loadTunnelKey() -> TunnelKey? {
-        do {
-            try files.makeDirectory(files.runDirectory)
-            return try TunnelKey.loadOrCreate(at: files.tunnelKey)
-        } catch {
-            logger.error("encrypted networks are unavailable on this node", metadata: ["error": "\(error)"])
-            return nil
-        }
     }
 }

@@ -1,6 +1,4 @@
 import DockerAPI
-import FoundationEssentials
-import IPAddresses
 import Logging
 import NIOPosix
 import SwarmAgent
@@ -8,26 +6,23 @@ import SwarmGateway
 import SwarmManager
 import SwarmModel
 import SwarmRPC
-import SwarmSecurity
 import SwarmSupport
 
-/// A node's part in a swarm: joins and leaves, runs the agent and the manager, and resumes after a restart.
+/// A node's part in a swarm: owns the membership state, and orders the operations that change it.
 ///
 /// ```
-/// inactive ──init──▶ active
-/// inactive ──join──▶ joining ──admitted by a manager──▶ active
+/// inactive ──init──▶ active                                               NewSwarm
+/// inactive ──join──▶ joining ──admitted by a manager──▶ active            JoinAttempt
+/// active ──init --force-new-cluster──▶ active                             ForcedCluster
 /// active ──removed by a manager──▶ removed
 /// any state ──leave──▶ inactive
-/// any state ──engine stops──▶ stopped ──engine starts──▶ as after a restart      (see ClusterNode+Engine.swift)
+/// any state ──engine stops──▶ stopped ──engine starts──▶ as after a restart
 ///
-/// after a restart:   inactive,   active,   failed,
+/// after a restart:   inactive,   active,   failed,                        Resumption
 ///                    locked ──unlock──▶ active
 /// ```
 ///
-/// `MembershipState` holds the data of each state.
-///
-/// An active node runs a worker, which turns assigned tasks into containers, and an agent, which talks to the leader. The leader also
-/// decides whether the node is a manager. The node then gets a new certificate, and joins the store or gives up its part in it.
+/// The types on the right prepare a `NodeRecord`. From it, an `ActiveNode` runs the worker, the agent and the manager.
 ///
 /// `NodeFiles` survives a restart: membership, certificate and keys, the store's data, assigned tasks. A restarted node resumes from
 /// them without asking a manager. Its containers have kept running.
@@ -36,118 +31,99 @@ import SwarmSupport
 /// may wait long for other managers can be interrupted. Requests are answered at any time, from the present state. Two changes happen
 /// outside of `operations`, so check the state again after each `await`: the agent may report a removal at any time, and a join goes on
 /// after its request has timed out.
-public actor ClusterNode {
-    public struct Configuration: Sendable {
-        /// Directory for persistent state, such as `/var/lib/docker/swarm`.
-        public var stateDirectory: String
-        /// Directory for runtime files, cleared on reboot, such as `/run/swarmd`.
-        public var runDirectory: String
-        /// Docker Engine's own socket.
-        public var engineSocket: String
-        /// Path for a link to the folder with the node's certificate while the node is in a swarm; nil for none.
-        public var certificatesLink: String?
-        /// The opened `stateDirectory`, if the node is to notice that it was replaced.
-        public var openedDirectory: StateDirectory?
-        /// False in tests, which must not change the host's network.
-        var hasOverlayNetworks = true
-        var joinLimits = JoinLimits()
-
-        public init(
-            stateDirectory: String, runDirectory: String, engineSocket: String = "/run/swarmd/engine.sock",
-            certificatesLink: String? = nil
-        ) {
-            self.stateDirectory = stateDirectory
-            self.runDirectory = runDirectory
-            self.engineSocket = engineSocket
-            self.certificatesLink = certificatesLink
-        }
+@NodeActor
+public final class ClusterNode {
+    private(set) var state = MembershipState.inactive {
+        didSet { if oldValue.node !== state.node { oldValue.node?.saved.close() } }
     }
 
-    let engineSocket: String
-    let directory: StateDirectory?
-    let hasOverlayNetworks: Bool
-    let joinLimits: JoinLimits
-    let environment: ManagerRuntime.Environment
-    let operations = OperationLock()
-    let swarmEvents = Broadcast<SwarmEvent>(buffering: .bufferingOldest(1024))
+    let environment: NodeEnvironment
+    let engine: EngineMonitor
+    private let address: AdvertisedAddress
+    private let workers: WorkerFactory
+    private let directory: StateDirectory?
+    private let joinLimits: JoinLimits
+    private let operations = OperationLock()
+    private let swarmEvents = Broadcast<SwarmEvent>(buffering: .bufferingOldest(1024))
     private let nodeReports = Broadcast<NodeReport>(buffering: .bufferingNewest(1))
-    private let describe: @Sendable () async -> SwarmNode.Description
-    private let checkEngine: @Sendable () async -> Bool
-
-    var state = MembershipState.inactive
-    /// True while this node lacks the address at which the others know it. Its containers are cut off meanwhile,
-    /// and its store does not run.
-    var hasLostAddress = false
-    /// The host's addresses when the node last resumed from its files, as it does at each start of the engine.
-    private(set) var addressesAtStart = HostAddresses([])
-    private var description = SwarmNode.Description()
-    private var hasEngineFailed = false
-    /// The reason why the engine cannot be in the swarm, as last reported.
-    private(set) var incompatibility: String?
 
     /// - Parameters:
     ///   - checkEngine: returns true if the engine responds. Called every second.
     ///   - describe: reads the host's and the engine's description. Called from time to time.
-    public init(
+    public nonisolated init(
         _ configuration: Configuration, group: MultiThreadedEventLoopGroup, logger: Logger,
         now: @escaping @Sendable () -> Timestamp, checkEngine: @escaping @Sendable () async -> Bool = { true },
         describe: @escaping @Sendable () async -> SwarmNode.Description
     ) {
-        engineSocket = configuration.engineSocket
-        hasOverlayNetworks = configuration.hasOverlayNetworks
-        directory = configuration.openedDirectory
-        joinLimits = configuration.joinLimits
-        environment = ManagerRuntime.Environment(
+        let environment = NodeEnvironment(
             files: NodeFiles(
                 stateDirectory: configuration.stateDirectory, runDirectory: configuration.runDirectory,
                 credentialsLink: configuration.certificatesLink),
             group: group, logger: logger,
             hostNetworks: { configuration.hasOverlayNetworks ? HostNetworks.current() : [] }, now: now)
-        self.describe = describe
-        self.checkEngine = checkEngine
+        let engine = EngineMonitor(check: checkEngine, describe: describe, logger: logger)
+        self.environment = environment
+        self.engine = engine
+        address = AdvertisedAddress(logger: logger)
+        workers = WorkerFactory(
+            engineSocket: configuration.engineSocket, hasOverlayNetworks: configuration.hasOverlayNetworks, engine: engine,
+            environment: environment)
+        directory = configuration.openedDirectory
+        joinLimits = configuration.joinLimits
     }
 
-    var files: NodeFiles { environment.files }
-    var group: MultiThreadedEventLoopGroup { environment.group }
-    var logger: Logger { environment.logger }
-    func now() -> Timestamp { environment.now() }
+    var reservations: AddressReservations { AddressReservations(client: client, logger: logger) }
+    private var client: ManagerClient { ManagerClient(host: self, group: environment.group) }
+    private var files: NodeFiles { environment.files }
+    private var logger: Logger { environment.logger }
+
+    // MARK: Starting and stopping
 
     /// Resumes the node's part in its swarm. Earlier requests would find the node in no swarm.
     public func resume() async { await operations.with { await self.resumeFromFiles() } }
 
     /// Runs the node until cancelled.
     public func run() async {
-        let refreshing = Task(executorPreference: Task.executor) { await self.followEngine() }
-        let following = Task(executorPreference: Task.executor) { await self.followHost() }
+        let engineChecks = Task(executorPreference: Task.executor) { await self.followEngine() }
+        let addressChecks = Task(executorPreference: Task.executor) { await self.followAddress() }
         let stopped = AsyncStream<Void>.makeStream()
         await withTaskCancellationHandler {
             for await _ in stopped.stream {}
         } onCancel: {
             stopped.continuation.finish()
         }
-        refreshing.cancel()
-        following.cancel()
-        cancelJoin()
-        interruptOperations()
-        await operations.with { await self.stopNode() }
+        engineChecks.cancel()
+        addressChecks.cancel()
+        await stop()
     }
 
-    // MARK: Starting and stopping
+    /// Stops all that runs for the node. The files stay.
+    func stop() async {
+        interruptOperations()
+        await operations.with { await self.state.node?.stop() }
+    }
 
-    func resumeFromFiles() async {
+    /// Interrupts operations that may wait long for managers.
+    private func interruptOperations() {
+        if case .joining(let attempt) = state { attempt.cancel() }
+        state.node?.interruptOperations()
+    }
+
+    private func resumeFromFiles() async {
         var saved: Membership?
-        addressesAtStart = .current()
+        address.recordEngineStart()
         do {
             saved = try files.membership()
             guard var membership = saved else { return try await reset() }
             try files.eraseBackups(except: membership.backup)
-            membership = try saveAddressChange(of: membership) ?? membership
+            membership = try address.follow(membership, save: files.save) ?? membership
             saved = membership
-            if try isLocked(membership) {
+            let resumption = Resumption(of: membership, in: environment)
+            if try resumption.isLocked {
                 state = .locked(membership)
-                await stopContainersOfLockedNode()
+                await workers.stopContainersOfLockedNode()
             } else {
-                try resume(membership, unlockKey: nil)
+                activate(try resumption.record()).manager.start()
             }
         } catch {
             logger.error("cannot resume the node's part in the swarm", metadata: ["error": "\(error)"])
@@ -158,145 +134,248 @@ public actor ClusterNode {
     /// Removes what is left of an interrupted attempt to enter a swarm, or of a membership whose files were deleted.
     private func reset() async throws {
         try files.eraseAll()
-        if hasOverlayNetworks, await Worker.hasLeftovers(engineSocket: engineSocket, group: group) {
-            await makeWorker(nodeID: "", tunnelKey: nil).removeAll()
-        }
+        await workers.removeLeftovers()
         state = .inactive
     }
 
-    /// Activates a node that is in a swarm already. It renews its certificate if that has expired.
-    ///
-    /// - Throws: if the saved keys cannot be used; the state is unchanged then.
-    func resume(_ membership: Membership, unlockKey: UnlockKey?) throws {
-        if let backup = membership.backup { try restoreKeys(from: backup, for: membership, unlockKey: unlockKey) }
-        guard let credentials = try files.credentialFolder.load(unlockKey: unlockKey) else {
-            throw APIError(500, "the node's certificate is missing from \(files.credentials): leave the swarm and join it again")
-        }
-        var record = NodeRecord(credentials: credentials, membership: membership, unlockKey: unlockKey)
-        // swarmd may have ended while the node became a worker.
-        if !membership.hasStore { try eraseStoreFiles(of: &record) }
-        activate(record)
-        startManager()
-    }
-
-    /// Starts the worker and the agent of a node in a swarm.
-    func activate(_ record: NodeRecord) {
-        let tunnelKey = loadTunnelKey()
-        let worker = makeWorker(nodeID: record.nodeID, tunnelKey: tunnelKey)
-        let agent = makeAgent(worker)
-        let running = RunningAgent(worker) {
-            await withDiscardingTaskGroup { group in
-                // Ends when cancelled, or after it has reported that the node was removed.
-                group.addTask { try? await agent.run() }
-                group.addTask { await self.renewCertificates() }
-                group.addTask { await self.followGossipPort() }
-                group.addTask { for await _ in worker.engineEnds.subscribe() { await self.engineEnded() } }
-            }
-        }
-        state = .active(ActiveNode(record, tunnelKey: tunnelKey, agent: running))
+    private func activate(_ record: NodeRecord) -> ActiveNode {
+        let context = ActiveNode.Context(
+            environment: environment, operations: operations, client: client, workers: workers, address: address,
+            onChange: { self.report() }, onSwarmChange: { self.publish($0) },
+            onEngineEnd: {
+                // Not a child of the calling task, which ends with the node.
+                Task(executorPreference: Task.executor) { await self.stopWithEngine() }
+            })
+        let node = ActiveNode(record, context: context)
+        state = .active(node)
         do {
             try files.linkCredentials()
         } catch {
             logger.notice("cannot link the node's certificate", metadata: ["error": "\(error)"])
         }
+        return node
     }
 
-    /// Interrupts operations that may wait long for other managers. Call `startManager` after the operation that goes first.
-    func interruptOperations() {
-        interruptManagerStart()
-        state.updateNode { node in
-            node.roleChange?.cancel()
-            node.roleChange = nil
+    // MARK: Entering a swarm
+
+    public func initialize(_ request: SwarmInitRequest) async throws -> String {
+        // If the other managers are lost for good, this one's start would wait for them forever.
+        if request.forceNewCluster == true { state.node?.interruptOperations() } else { try state.requireInactive() }
+        defer { state.node?.manager.start() }
+        return try await operations.with { try await self.initializeSwarm(request) }
+    }
+
+    private func initializeSwarm(_ request: SwarmInitRequest) async throws -> String {
+        if request.forceNewCluster == true, case .active(let node) = state { return try await forceNewCluster(request, on: node) }
+        try state.requireInactive()
+        try engine.requireCompatibility()
+        let swarm = try NewSwarm(request, in: environment)
+        let runtime = try await swarm.start(with: workers, describing: engine)
+        await activate(swarm.record).manager.adopt(runtime)
+        await runtime.waitUntilInformed()
+        return swarm.record.nodeID
+    }
+
+    public func join(_ request: SwarmJoinRequest) async throws {
+        try state.requireInactive()
+        try await operations.with { try await self.joinSwarm(request) }
+    }
+
+    private func joinSwarm(_ request: SwarmJoinRequest) async throws {
+        try state.requireInactive()
+        try engine.requireCompatibility()
+        let plan = try JoinPlan(request, on: .current())
+        try files.eraseAll()
+        let attempt = JoinAttempt(plan, limits: joinLimits, client: client, engine: engine, in: environment)
+        state = .joining(attempt)
+        try await attempt.run(activate: { try await self.completeJoin($0, manager: $1) }, onFailure: { self.abandonJoin() })
+    }
+
+    private func completeJoin(_ record: NodeRecord, manager runtime: ManagerRuntime?) async throws {
+        let node = activate(record)
+        if let runtime {
+            await node.manager.adopt(runtime)
+            await runtime.waitUntilInformed()
+        }
+        // The join is complete when the leader knows the node.
+        while case .active = state, !state.hasSession, !Task.isCancelled { try await Task.sleep(for: Timeouts.ofThisHost.poll) }
+    }
+
+    private func abandonJoin() {
+        guard case .joining = state else { return }
+        try? files.eraseAll()
+        state = .inactive
+    }
+
+    // MARK: Recovery and autolock
+
+    private func forceNewCluster(_ request: SwarmInitRequest, on node: ActiveNode) async throws -> String {
+        let former = node.record
+        let cluster = try ForcedCluster(request, from: former, in: environment)
+        address.forget()
+        guard let parts = try ManagerRuntime.Parts.saved(for: cluster.record, in: environment) else { throw state.notManager }
+        await node.stop()
+        do {
+            let runtime = try await cluster.start(parts)
+            let manager = activate(cluster.record).manager
+            await manager.adopt(runtime)
+            // The user may power this manager off right after the answer.
+            if let key = try? await runtime.manager.control.unlockKey() { manager.sealKeys(with: key.isEmpty ? nil : key) }
+            return former.nodeID
+        } catch {
+            activate(former).manager.start()
+            throw error
         }
     }
 
-    /// Stops all that runs for the node. The files stay.
-    func stopNode() async {
-        guard let agent = state.node?.agent else { return }
-        interruptOperations()
-        state.updateNode { $0.desired = nil }
-        await agent.stop()
-        await stopManager(namingSuccessor: false)
+    public func unlock(_ key: String) async throws {
+        try state.requireLocked()
+        try await operations.with { try await self.unlockSwarm(with: key) }
     }
 
-    // MARK: Reports to the leader
+    private func unlockSwarm(with key: String) async throws {
+        try await Resumption(of: try state.requireLocked(), in: environment).unlock(with: key) { record in
+            let manager = activate(record).manager
+            manager.start()
+            // The next request is likely to need the manager. If the others are still locked, it starts in the background.
+            try await manager.resume(within: .seconds(10))
+        }
+    }
 
-    /// Reports changes of the engine's description, and its failure.
+    /// Seals a manager's keys on disk.
+    ///
+    /// - Parameter key: empty if autolock is off.
+    func sealKeys(with key: String) async {
+        await operations.with { await self.state.node?.manager.sealKeys(with: key.isEmpty ? nil : key) }
+    }
+
+    // MARK: Leaving a swarm
+
+    public func leave(force: Bool) async throws {
+        let isJoining = if case .joining = state { true } else { false }
+        if force { interruptOperations() } else { try state.requireLeavable(force: false) }
+        defer { state.node?.manager.start() }
+        try await operations.with { try await self.leaveSwarm(force: force, wasJoining: isJoining) }
+    }
+
+    private func leaveSwarm(force: Bool, wasJoining: Bool) async throws {
+        // The attempt to join may have ended when it was cancelled.
+        if wasJoining, case .inactive = state { return }
+        try state.requireLeavable(force: force)
+        if case .joining(let attempt) = state {
+            attempt.cancel()
+            await attempt.waitUntilEnded()
+        }
+        // Docker's nodes do not announce it: they are down once their heartbeats are overdue.
+        if case .active(let node) = state { await reservations.releaseAll(of: node.worker) }
+        await state.node?.stop()
+        let worker =
+            state.node?.worker ?? workers.makeWorker(nodeID: state.record?.nodeID ?? "", tunnelKey: workers.loadTunnelKey())
+        await worker.removeAll()
+        do {
+            try files.eraseAll()
+        } catch {
+            state = .failed("cannot erase the node's part in the swarm: \(error)", state.membership)
+            throw error
+        }
+        state = .inactive
+        address.forget()
+    }
+
+    public func removed() async {
+        guard case .active(let node) = state else { return }
+        logger.notice("a manager removed this node from the swarm")
+        node.saved.markRemoved()
+        state = .removed(node)
+    }
+
+    // MARK: Following the engine and the host
+
+    /// Stops and resumes the node. Docker's Swarm mode is a part of the engine: it stops with it, and reads its files at each start.
+    public func engineChanged(isRunning: Bool) async {
+        if await needsStop(isEngineGone: !isRunning) { await stopWithEngine() }
+        if isRunning { await resumeAfterEngine() }
+    }
+
     private func followEngine() async {
-        var health = EngineHealth()
-        var nextDescription = ContinuousClock.now
-        while !Task.isCancelled {
-            let responds = await checkEngine()
-            guard !Task.isCancelled else { return }
-            if responds {
+        await engine.run { status in
+            if status == .responding {
                 await resumeAfterEngine()
-            } else if await needsStop(isEngineGone: hasEngineFailed || !EngineOptions.isRunning) {
+            } else if await needsStop(isEngineGone: status == .gone) {
                 await stopWithEngine()
             }
-            health.record(responds: responds, now: .now)
-            if health.hasFailed != hasEngineFailed {
-                hasEngineFailed = health.hasFailed
-                logger.notice("\(hasEngineFailed ? Self.engineFailure : "the Docker Engine on this node responds again")")
-                report()
-            }
-            if responds, description.engine == nil || nextDescription <= .now {
-                nextDescription = .now + Timeouts.ofThisHost.engineDescription
-                let new = await describe()
-                let problem = EngineOptions.ofThisHost().incompatibility
-                if new != description || problem != incompatibility {
-                    (description, incompatibility) = (new, problem)
-                    report()
-                }
-            } else if !responds {
-                // It may return with another version or other labels.
-                nextDescription = .now
-            }
-            try? await Task.sleep(for: responds ? Timeouts.ofThisHost.engineCheck : EngineHealth.interval)
+        } onChange: {
+            report()
         }
     }
 
-    static let engineFailure = "the Docker Engine on this node does not respond"
-
-    /// Returns the last description, or a new one if there is none yet.
-    func lastDescription() async -> SwarmNode.Description {
-        description.hostname == nil ? await newDescription() : description
+    private func needsStop(isEngineGone: Bool) async -> Bool {
+        if isEngineGone, state.membership != nil { return true }
+        return await directory?.isReplaced == true
     }
 
-    /// Returns a new description. A node needs one to enter a swarm: a machine that was copied while running may have just got its name.
-    func newDescription() async -> SwarmNode.Description {
-        description = await describe()
-        return description
+    private func stopWithEngine() async {
+        interruptOperations()
+        await operations.with { await self.enterStoppedState() }
     }
 
-    private var currentReport: NodeReport {
-        guard let node = state.node else { return NodeReport(description: description, isServing: false) }
-        var report = NodeReport(
-            description, of: node.record, isServing: node.runningManager != nil, tunnelKey: node.tunnelKey)
-        report.failure = hasEngineFailed ? Self.engineFailure : incompatibility ?? ""
-        report.isIsolated = hasLostAddress || node.isGossipBlocked
-        if node.record.role == .manager {
-            report.gossipAge = EngineOptions.start.map { .seconds(Date().timeIntervalSince($0)) } ?? .zero
-        } else {
-            report.gossipAge = node.firstSession.map { .now - $0 } ?? .zero
+    private func resumeAfterEngine() async {
+        guard case .stopped = state else { return }
+        await operations.with { await self.leaveStoppedState() }
+    }
+
+    private func enterStoppedState() async {
+        if case .stopped = state { return }
+        if case .joining(let attempt) = state { await attempt.waitUntilEnded() }
+        logger.notice("the node stops until its engine starts")
+        await state.node?.stop()
+        state = .stopped(state.membership)
+    }
+
+    private func leaveStoppedState() async {
+        guard case .stopped(let membership) = state else { return }
+        do {
+            if await directory?.isReplaced == true {
+                logger.notice("the node's files were deleted or replaced")
+                try await directory?.open()
+            }
+            await resumeFromFiles()
+        } catch {
+            logger.error("cannot open the node's files", metadata: ["error": "\(error)"])
+            state = .failed("\(error)", membership)
         }
-        return report
     }
 
-    /// Reports the node's present state to the leader.
-    func report() { nodeReports.send(currentReport) }
+    /// Checks the host's address from time to time, until cancelled.
+    private func followAddress() async {
+        while !Task.isCancelled {
+            try? await Task.sleep(for: .seconds(5))
+            guard !Task.isCancelled, case .active(let node) = state else { continue }
+            guard await node.record.membership.hasMoved() || address.isLost else { continue }
+            state.node?.manager.interruptStart()
+            await operations.with { await self.state.node?.useNewAddress() }
+        }
+    }
+
+    // MARK: Reports and events
 
     public func reports() async -> AsyncStream<NodeReport> {
-        _ = await lastDescription()
+        _ = await engine.lastDescription()
         return nodeReports.subscribe(first: [currentReport])
     }
-}
 
-extension NodeReport {
-    init(_ description: SwarmNode.Description, of record: NodeRecord, isServing: Bool, tunnelKey: TunnelKey?) {
-        let credentials = record.credentials
-        self.init(
-            description: description, address: HostPort(record.membership.advertiseAddress), isServing: isServing,
-            dataPath: IPAddress(record.membership.dataPathAddress), tunnelKey: tunnelKey?.publicBytes ?? [])
-        self.description.tlsInfo = TLSInfo(credentials.identity.issuer, trustRoot: credentials.roots.pem)
+    public func events() async -> AsyncStream<SwarmEvent> { swarmEvents.subscribe() }
+
+    private var currentReport: NodeReport {
+        state.node?.report(with: engine) ?? NodeReport(description: engine.description, isServing: false)
+    }
+
+    private func report() { nodeReports.send(currentReport) }
+
+    private func publish(_ change: SwarmChange) {
+        swarmEvents.send(
+            SwarmEvent(
+                kind: change.kind.rawValue, action: change.action.rawValue, id: change.id, attributes: change.attributes,
+                time: environment.now()))
     }
 }

@@ -19,7 +19,7 @@ struct ClusterNodeTests {
 
     @Test func `a new node is in no swarm`() async throws {
         let node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         #expect(await node.availability() == "inactive")
         #expect(await node.information() == SwarmInfo(localNodeState: "inactive"))
         let refusal = await #expect(throws: APIError.self) { try await node.control() }
@@ -30,7 +30,7 @@ struct ClusterNodeTests {
     @Test func `a worker resumes after a restart and can leave`() async throws {
         try fixture.save(role: .worker)
         let node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         #expect(await node.availability() == "active/worker")
         let info = await node.information()
         #expect(info.nodeID == fixture.nodeID && info.nodeAddress == "127.0.0.1" && info.error == "")
@@ -48,7 +48,7 @@ struct ClusterNodeTests {
         try folder.save(secret: Data([1]), name: "data-key")
         try fixture.files.makeDirectory(fixture.files.store)
         let node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         #expect(try folder.text(ofSecret: "data-key") == nil)
         #expect(!FileManager.default.fileExists(atPath: fixture.files.store))
         try await node.leave(force: true)
@@ -57,14 +57,14 @@ struct ClusterNodeTests {
     @Test func `a node remembers the managers that the leader names`() async throws {
         try fixture.save(role: .worker)
         var node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         await node.apply(
             DesiredNodeState(
                 role: .worker, renewsCertificate: false, managers: ["m1": "10.0.0.1:2377", "m2": "10.0.0.2:2377"],
                 roots: fixture.rootCertificate))
-        await node.stopNode()
+        await node.stop()
         node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         #expect(await Set(node.managers()) == ["10.0.0.1:2377", "10.0.0.2:2377"])
         try await node.leave(force: true)
     }
@@ -72,7 +72,7 @@ struct ClusterNodeTests {
     @Test func `a node that was removed says so until it leaves`() async throws {
         try fixture.save(role: .worker)
         let node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         await node.removed()
         let info = await node.information()
         #expect(info.localNodeState == "error" && info.error.contains("was removed from the swarm"))
@@ -85,7 +85,7 @@ struct ClusterNodeTests {
         let key = UnlockKey()
         try fixture.save(role: .manager, unlockKey: key)
         let node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         #expect(await node.availability() == "locked")
         let refusal = await #expect(throws: APIError.self) { try await node.control() }
         #expect(refusal?.message.hasPrefix("Swarm is encrypted and needs to be unlocked") == true)
@@ -104,7 +104,7 @@ struct ClusterNodeTests {
     @Test func `a node with an expired certificate stays in its swarm`() async throws {
         try fixture.save(role: .worker, issued: Date() - 100 * 86_400)
         let node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         await #expect(throws: (any Error).self) { try await node.renewCertificate() }
         let info = await node.information()
         #expect(info.localNodeState == "active" && info.error.contains("the certificate of this node was valid until"))
@@ -118,11 +118,11 @@ struct ClusterNodeTests {
         let key = UnlockKey()
         try fixture.save(role: .worker, unlockKey: key)
         var node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         try await node.unlock(key.text)
-        await node.stopNode()
+        await node.stop()
         node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         #expect(await node.availability() == "active/worker")
         try await node.leave(force: true)
     }
@@ -131,7 +131,7 @@ struct ClusterNodeTests {
         try fixture.save(role: .worker)
         try CredentialFolder(path: fixture.files.credentials).erase()
         let node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         let info = await node.information()
         #expect(info.localNodeState == "error" && info.error.contains("certificate is missing"))
         try await node.leave(force: false)
@@ -140,7 +140,7 @@ struct ClusterNodeTests {
 
     @Test func `a join without a reachable manager leaves no traces`() async throws {
         let node = fixture.start(JoinLimits(refusal: .zero))
-        await node.resumeFromFiles()
+        await node.resume()
         let error = await #expect(throws: APIError.self) { try await node.join(try fixture.joinRequest(port: 1)) }
         #expect(error?.message.contains("connection refused") == true)
         #expect(await node.availability() == "inactive")
@@ -149,7 +149,7 @@ struct ClusterNodeTests {
 
     @Test func `leaving by force ends an attempt to join`() async throws {
         let node = fixture.start()
-        await node.resumeFromFiles()
+        await node.resume()
         // Accepts connections, and never answers.
         let silent = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton).bind(host: "127.0.0.1", port: 0)
             .get()
@@ -207,7 +207,7 @@ struct ClusterNodeTests {
         var node = fixture.start()
         await node.resume()
         try await initialize(node)
-        await node.stopNode()
+        await node.stop()
         node = fixture.start()
         await node.resume()
         // Refusals need not wait.
@@ -222,7 +222,7 @@ struct ClusterNodeTests {
         await node.resume()
         try await initialize(node, locksManagers: true)
         let key = try await node.control().unlockKey()
-        await node.stopNode()
+        await node.stop()
         node = fixture.start()
         await node.resume()
         #expect(await node.information().localNodeState == "locked")
@@ -238,7 +238,7 @@ struct ClusterNodeTests {
         let store = try #require(await node.state.node?.runningManager?.store)
         let later = Data(#"{"number":99,"release":"7.0.0"}"#.utf8)
         try await store.commit(Transaction(operations: [.put(key: StoreKey.version, value: later)]))
-        await node.stopNode()
+        await node.stop()
         node = fixture.start()
         await node.resume()
         let reason = "the swarmd of this node is too old for the swarm: install release 7.0.0 or a later one"
@@ -248,6 +248,10 @@ struct ClusterNodeTests {
         try await node.leave(force: true)
         #expect(try fixture.isErased)
     }
+}
+
+extension ClusterNode {
+    fileprivate func renewCertificate() async throws { try await state.node?.certificate.renew() }
 }
 
 /// A swarm of which only one node's files exist.

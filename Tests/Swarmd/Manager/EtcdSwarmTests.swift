@@ -155,7 +155,8 @@ private struct LocalSwarm: Sendable {
         for place in places { await place.start() }
         var request = SwarmInitRequest()
         let first = addresses(0, places[0])
-        (request.listenAddress, request.advertiseAddress) = (first.listen, first.advertise)
+        request.listenAddress = first.listen
+        request.advertiseAddress = first.advertise
         request.autoLockManagers = isLocked
         _ = try await places[0].node.initialize(request)
         let tokens = try await places[0].node.control().swarm().joinTokens
@@ -222,14 +223,10 @@ private final class Place: @unchecked Sendable {
     /// Starts swarmd's part, as after a reboot.
     func start() async {
         node = Self.makeNode(files, folder)
-        await node.resumeFromFiles()
+        await node.resume()
     }
 
-    func stop() async {
-        let node = node
-        await node.interruptOperations()
-        await node.operations.with { await node.stopNode() }
-    }
+    func stop() async { await node.stop() }
 
     func remove() { try? FileManager.default.removeItem(atPath: folder) }
 

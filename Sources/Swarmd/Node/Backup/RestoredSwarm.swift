@@ -24,7 +24,8 @@ struct RestoredSwarm: Sendable {
         let bytes = try KeyFile.secret(in: reader.manifest.dataKey, purpose: ManagerKeys.dataKeyName, unlockKey: unlockKey)
         guard let dataKeys = DataKeys(bytes: bytes) else { throw BackupError("the backup \(path) has no key of the store") }
         nodeID = reader.manifest.nodeID
-        var (cluster, keys) = (Data?.none, Data?.none)
+        var cluster: Data?
+        var keys: Data?
         var hasNode = false
         while let entry = try reader.next() {
             if entry.key == StoreKey.cluster { cluster = entry.value }
@@ -72,7 +73,8 @@ struct RestoredSwarm: Sendable {
             // Well below the limits of one request.
             guard batch.operations.count >= 512 || size >= 1 << 19 else { continue }
             try await store.commit(batch)
-            (batch, size) = (Transaction(), 0)
+            batch = Transaction()
+            size = 0
         }
         if !batch.operations.isEmpty { try await store.commit(batch) }
     }

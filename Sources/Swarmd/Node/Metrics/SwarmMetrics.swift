@@ -78,7 +78,7 @@ extension ClusterNode {
                     "secrets": try await control.data(.secret).count, "configs": try await control.data(.config).count,
                 ])
         } catch {
-            logger.debug("the metrics lack the swarm's objects", metadata: ["error": "\(error)"])
+            environment.logger.debug("the metrics lack the swarm's objects", metadata: ["error": "\(error)"])
         }
         return metrics
     }

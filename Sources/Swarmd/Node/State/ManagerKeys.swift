@@ -34,7 +34,8 @@ extension ManagerKeys {
             let authority = try PeerAuthority(certificatePEM: keys.issuer.certificate, keyPEM: keys.issuer.key)
             peer = try PeerCredentials(authority, nodeID: nodeID, address: address, now: now)
         }
-        (peer.authority, peer.authorityKey) = (keys.trustedAuthorities, keys.issuer.key)
+        peer.authority = keys.trustedAuthorities
+        peer.authorityKey = keys.issuer.key
         return ManagerKeys(dataKeys: dataKeys, peer: peer)
     }
 }

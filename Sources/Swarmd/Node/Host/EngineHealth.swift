@@ -19,7 +19,7 @@ struct EngineHealth {
     /// Records a check that has just ended.
     mutating func record(responds: Bool, now: ContinuousClock.Instant) {
         guard !responds else {
-            (failures, firstFailure, hasFailed) = (0, nil, false)
+            self = EngineHealth(timeout: timeout)
             return
         }
         failures += 1

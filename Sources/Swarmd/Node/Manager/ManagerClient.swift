@@ -30,6 +30,15 @@ struct ManagerClient: Sendable {
         throw last
     }
 
+    /// Returns the address from which this node reaches a manager.
+    func localAddress() async throws -> IPAddress {
+        var last: any Error = APIError(503, "no manager of the swarm is known")
+        for manager in await host.managers() {
+            do { return try await ManagerConnection.localAddress(towards: manager, group: group) } catch { last = error }
+        }
+        throw last
+    }
+
     /// Calls the leader. While there is none, the call is repeated.
     ///
     /// - Throws: `APIError`.
@@ -37,7 +46,8 @@ struct ManagerClient: Sendable {
         within limit: Duration = .seconds(10), _ call: (ManagerConnection.Client) async throws -> Answer
     ) async throws -> Answer {
         let end = ContinuousClock.now + limit
-        var (untried, leader) = ([String](), String?.none)
+        var untried: [String] = []
+        var leader: String?
         var last = APIError.remote(.unavailable, "no manager of the swarm is known")
         while true {
             if untried.isEmpty { untried = await host.managers().shuffled() }

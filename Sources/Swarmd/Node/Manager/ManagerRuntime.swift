@@ -33,16 +33,6 @@ struct ManagerRuntime: Sendable {
     private let process: EtcdProcess
     private let task: Task<Void, any Error>
 
-    /// The node's files and services that managers use.
-    struct Environment: Sendable {
-        let files: NodeFiles
-        let group: MultiThreadedEventLoopGroup
-        let logger: Logger
-        /// Returns the networks that new subnets have to avoid.
-        let hostNetworks: @Sendable () -> [IPv4Block]
-        let now: @Sendable () -> Timestamp
-    }
-
     struct Parts: Sendable {
         var credentials: NodeCredentials
         var keys: ManagerKeys
@@ -63,6 +53,10 @@ struct ManagerRuntime: Sendable {
         }
     }
 
+    /// The time limit for a store that needs no other member. Most start within a second, but emulated machines on a busy host need
+    /// much longer.
+    static let soleStartLimit: Duration = .seconds(90)
+
     /// Starts the store, waits until it answers, and starts the manager on it.
     ///
     /// - Parameters:
@@ -72,11 +66,12 @@ struct ManagerRuntime: Sendable {
     /// - Throws: `EtcdProcess.StartError` if the store is not ready in time, `EtcdProcess.Removed`, or what `prepare` throws. Nothing is
     ///   left running then.
     static func start(
-        _ parts: Parts, _ start: EtcdConfiguration.Start, within limit: Duration, in environment: Environment,
+        _ parts: Parts, _ start: EtcdConfiguration.Start, within limit: Duration, in environment: NodeEnvironment,
         prepare: @Sendable (ClusterStore, StoreStatus) async throws -> Void = { _, _ in },
         missedKeys: @escaping @Sendable () async throws -> ManagerKeys? = { nil }
     ) async throws -> ManagerRuntime {
-        let (group, logger) = (environment.group, environment.logger)
+        let group = environment.group
+        let logger = environment.logger
         let listen = parts.binding
         let peers = try await freeStorePeers(listen: listen, advertise: parts.advertise, group: group)
         let files = environment.files

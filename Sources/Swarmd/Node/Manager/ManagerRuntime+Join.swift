@@ -21,7 +21,7 @@ extension ManagerRuntime {
     ///
     /// - Parameter record: with a manager's certificate.
     static func join(
-        _ record: NodeRecord, through client: ManagerClient, in environment: Environment
+        _ record: NodeRecord, through client: ManagerClient, in environment: NodeEnvironment
     ) async throws -> Joined {
         let defaultPort = HostAddresses.defaultPort
         guard let advertise = HostPort(record.membership.advertiseAddress, defaultPort: defaultPort),

@@ -11,36 +11,47 @@ import SwarmStore
 ///
 /// While `Membership.backup` names a backup, each start makes keys and store from it anew, whatever an earlier attempt has left. Once the
 /// store is complete, the name is removed.
-extension ClusterNode {
-    /// Returns true if the node needs the unlock key to resume.
-    func isLocked(_ membership: Membership) throws -> Bool {
-        guard let name = membership.backup else { return try files.credentialFolder.isLocked() }
-        return try BackupReader(path: files.backup(name)).manifest.isSealed
+struct PendingRestore: Sendable {
+    private let path: String
+    private let host: String
+    private let environment: NodeEnvironment
+
+    /// - Returns: nil if there is nothing to restore.
+    init?(of membership: Membership, in environment: NodeEnvironment) {
+        guard let name = membership.backup else { return nil }
+        path = environment.files.backup(name)
+        host = HostPort(membership.advertiseAddress)?.host ?? ""
+        self.environment = environment
     }
 
+    /// True if the backup opens only with the unlock key.
+    var isSealed: Bool { get throws { try BackupReader(path: path).manifest.isSealed } }
+
     /// Issues the restored node's certificates, and saves its keys.
-    func restoreKeys(from name: String, for membership: Membership, unlockKey: UnlockKey?) throws {
-        let swarm = try RestoredSwarm(path: files.backup(name), unlockKey: unlockKey)
-        let host = HostPort(membership.advertiseAddress)?.host ?? ""
+    func restoreKeys(unlockKey: UnlockKey?) throws {
+        let swarm = try RestoredSwarm(path: path, unlockKey: unlockKey)
         let credentials = try swarm.credentials(now: Date())
         let peer = try swarm.peer(at: host, now: Date())
-        let folder = files.credentialFolder
+        let folder = environment.files.credentialFolder
         try folder.erase()
         try folder.save(credentials, unlockKey: unlockKey)
         try folder.save(ManagerKeys(dataKeys: swarm.dataKeys, peer: peer), unlockKey: unlockKey)
     }
 
     /// Starts the manager on a new store, filled from the backup.
+    ///
+    /// - Parameter onFilled: has to remove the backup's name from the saved membership.
     func startManager(
-        _ parts: ManagerRuntime.Parts, from name: String, unlockKey: UnlockKey?, within limit: Duration
+        _ parts: ManagerRuntime.Parts, unlockKey: UnlockKey?, within limit: Duration, onFilled: @NodeActor () throws -> Void
     ) async throws -> ManagerRuntime {
-        let swarm = try RestoredSwarm(path: files.backup(name), unlockKey: unlockKey)
-        try files.eraseStore()
+        let swarm = try RestoredSwarm(path: path, unlockKey: unlockKey)
+        try environment.files.eraseStore()
         var parts = parts
         // Members of the old store may still run, and must not mistake this one for theirs.
         parts.storeToken = "\(swarm.cluster.id)-\(UUID().uuidString)"
         let identity = parts.credentials.identity
-        let (time, address) = (now(), parts.advertise)
+        let time = environment.now()
+        let address = parts.advertise
         return try await ManagerRuntime.start(parts, .newCluster, within: limit, in: environment) { objects, status in
             try await swarm.fill(objects.store)
             try await objects.requireSupport()
@@ -51,13 +62,9 @@ extension ClusterNode {
                 return node
             }
             // From here on the store can change, so it must not be made from the backup again.
-            try await self.finishRestore(of: swarm.cluster.id)
+            try await onFilled()
+            try environment.files.eraseBackups()
+            environment.logger.notice("restored the swarm from its backup", metadata: ["cluster": "\(swarm.cluster.id)"])
         }
-    }
-
-    private func finishRestore(of clusterID: String) throws {
-        try updateMembership { $0.backup = nil }
-        try files.eraseBackups()
-        logger.notice("restored the swarm from its backup", metadata: ["cluster": "\(clusterID)"])
     }
 }

@@ -1,20 +1,15 @@
-import Glibc
 import IPAddresses
 import SwarmAgent
 import SwarmModel
+import SwarmSecurity
 
 /// The IPv4 networks and single addresses that this host needs. An overlay subnet that contained one would hide it from the node.
 enum HostNetworks {
     /// Returns the destinations and gateways of the host's routes, and the DNS servers of the host and of its engine.
     static func current() -> [IPv4Block] {
-        var lines: [String] = []
-        if let file = fopen("/proc/net/route", "re") {
-            defer { fclose(file) }
-            var line = [CChar](repeating: 0, count: 256)
-            while fgets(&line, Int32(line.count), file) != nil {
-                lines.append(String(decoding: line.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self))
-            }
-        }
+        // Foundation would return only the first page of a file in /proc.
+        let table = (try? FileSystem.contents(of: "/proc/net/route", limit: .max)) ?? []
+        let lines = String(decoding: table, as: UTF8.self).split(separator: "\n").map(String.init)
         // The engine's server may be a container in an overlay network. Unlike a single address, a block refuses no chosen subnet.
         let engineServers = EngineOptions.ofThisHost().nameservers.compactMap { IPv4Address($0) }
         return networks(inRoutes: lines) + ResolverFile.remoteServers().map { IPv4Block(containing: $0, length: 32) }

@@ -116,6 +116,38 @@ import Testing
             #expect(await second.node.availability() == "active/worker")
         }
     }
+
+    @Test func `a manager recovers a swarm that has lost its quorum`() async throws {
+        try await LocalSwarm.with(managers: 2) { swarm in
+            await swarm[1].stop()
+            var request = SwarmInitRequest()
+            request.forceNewCluster = true
+            let id = try await swarm[0].node.initialize(request)
+            try await eventually {
+                try await swarm[0].node.control().nodes().filter { $0.managerStatus != nil }.map(\.id) == [id]
+            }
+            try await eventually { await swarm[0].node.hasLeader() }
+        }
+    }
+
+    @Test func `a locked swarm is restored from its backup`() async throws {
+        try await LocalSwarm.with(managers: 1, isLocked: true) { swarm in
+            let place = swarm[0]
+            let key = try await place.node.control().unlockKey()
+            let id = try await place.node.control().swarm().cluster.id
+            let backup = place.files.runDirectory + "/backup"
+            let configuration = ClusterNode.Configuration(
+                stateDirectory: place.files.stateDirectory, runDirectory: place.files.runDirectory)
+            _ = try await SwarmBackup.save(configuration, to: backup, group: .singleton, now: Timestamp(Date()))
+            try await place.node.leave(force: true)
+            _ = try await SwarmBackup.restore(backup, to: configuration, addresses: SwarmBackup.Addresses(), force: false)
+            await place.start()
+            #expect(await place.node.availability() == "locked")
+            try await place.node.unlock(key)
+            try await eventually { try await place.node.control().swarm().cluster.id == id }
+            #expect(try place.files.membership()?.backup == nil)
+        }
+    }
 }
 
 private func eventually(

@@ -276,7 +276,8 @@ public actor EtcdProcess {
                 eventContinuation.yield(.removed)
                 return
             }
-            if child.id == replaced {
+            let wasReplaced = child.id == replaced
+            if wasReplaced {
                 delay = .milliseconds(1)
             } else if log.lastError?.contains(Self.noSpace) == true, reserve.release() {
                 logger.warning("the disk of the swarm's store is full, using its reserve: free some space")
@@ -309,8 +310,9 @@ public actor EtcdProcess {
                 return
             }
             state = .running(child, supervisor: supervisor)
-            // It has no effect unless this is the only member.
-            if wasReady, !awaitsElection { startElection() }
+            // While etcd replays its log, it can take itself for the only member, and would then depose the leader.
+            // `reloadAuthorities` knows the real number of members.
+            if wasReady, !wasReplaced, !awaitsElection { startElection() }
         }
     }
 

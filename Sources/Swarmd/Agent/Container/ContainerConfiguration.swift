@@ -1,5 +1,4 @@
 import DockerAPI
-import IPAddresses
 import SwarmModel
 
 /// The body of `POST /containers/create`. Nil selects the engine's default.

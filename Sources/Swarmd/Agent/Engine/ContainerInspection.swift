@@ -1,4 +1,3 @@
-import IPAddresses
 import SwarmModel
 
 /// The used part of `GET /containers/{id}/json`.

@@ -1,3 +1,4 @@
+import Basics
 import DockerAPI
 import FoundationEssentials
 import SwarmAgent

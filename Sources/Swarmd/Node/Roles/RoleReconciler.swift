@@ -1,3 +1,4 @@
+import Basics
 import GRPCCore
 import Logging
 import SwarmAgent

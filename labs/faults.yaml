@@ -487,6 +487,29 @@ steps:
   - name: heal the worker
     fault: {heal: worker-1}
 
+  - name: cut the worker off by hand
+    proof: true
+    on: host
+    run: |-
+      docker-machine ssh manager-1 sudo iptables -I INPUT -s ${machine.worker-1.ip} -j DROP
+      docker-machine ssh worker-1 sudo iptables -I OUTPUT -d ${machine.manager-2.ip} -j REJECT
+      docker-machine ssh worker-1 sudo ip route add blackhole ${machine.manager-3.ip}
+
+  # The learner may have dropped the packets without `lab fault`, at either end.
+  - name: end a cut by hand
+    on: host
+    run: |-
+      for name in manager-1 manager-2 manager-3 worker-1; do
+        docker-machine ssh $name '
+          sudo iptables -S | grep -E "^-A (INPUT|OUTPUT) .*-[sd] .*-j (DROP|REJECT)" | sed s/-A/-D/ | xargs -r -L 1 sudo iptables
+          for type in blackhole unreachable prohibit; do sudo ip route flush type $type; done'
+      done
+
+  - name: the worker reaches the managers
+    proof: true
+    on: worker-1
+    run: for name in manager-1 manager-2 manager-3; do ping -c 1 -W 10 $name || exit 1; done
+
   - name: the worker is ready
     on: manager-2
     run: docker node ls

@@ -406,6 +406,19 @@ steps:
           fr: >-
             Le registre a redémarré depuis que `worker-1` a téléchargé l'image : rien ne prouve qu'un mot de passe a servi.
             Une fois les identifiants transmis à `recipe`, remplacez ses tâches avec `docker service update --force`.
+      # An open registry hands out the platforms, too. So its present task must have answered for the image.
+      - on: manager-1
+        run: |-
+          ! docker service inspect --format '{{json .Spec.TaskTemplate.Placement}}' recipe | grep Architecture ||
+            docker service logs --raw $(docker service ps --quiet --filter desired-state=running registry | tail -n 1) 2>&1 |
+            grep -E '/v2/recipe/manifests/\S+ HTTP/1.1" 200 .*"docker/'
+        missing:
+          en: >-
+            The registry has restarted since the swarm looked the image up, so nothing shows that `recipe` has a password.
+            Update the service with its credentials and with `--image 127.0.0.1:5000/recipe:1`, which repeats the lookup.
+          fr: >-
+            Le registre a redémarré depuis que le swarm y a cherché l'image : rien ne prouve que `recipe` a un mot de passe.
+            Mettez le service à jour avec ses identifiants et avec `--image 127.0.0.1:5000/recipe:1`, ce qui relance la recherche.
       - {service: recipe, nodes: [manager-1, worker-1]}
     # After a restart, the worker has the image already, and may start its task before the registry answers.
     afterRestart: {on: manager-1, run: "curl --silent --fail --max-time 5 --user anna:tomato 127.0.0.1:5000/v2/", until: 2m}
@@ -440,6 +453,13 @@ steps:
           until docker service ps --filter node=worker-1 --format '{{.CurrentState}}' recipe | grep -q Running; do sleep 1; done
           docker service rollback --detach registry
         says: nothing shows that this pull used a password
+        undo: *forget
+      - run: |-
+          docker service rm recipe
+          docker service update --quiet --env-rm REGISTRY_AUTH_HTPASSWD_PATH --env-rm REGISTRY_AUTH_HTPASSWD_REALM registry
+          docker service create --quiet --name recipe --mode global 127.0.0.1:5000/recipe:1
+          docker service rollback --detach registry
+        says: nothing shows that `recipe` has a password
         undo: *forget
     afterwards:
       en: |

@@ -3,6 +3,7 @@ import Foundation
 import Libvirt
 import MachineHost
 import MachineModel
+import MachineRegistry
 
 /// The objects in libvirt that can outlast a store's machines. Those that a domain of anybody else needs stay.
 public struct LibvirtObjects: Sendable {
@@ -13,7 +14,10 @@ public struct LibvirtObjects: Sendable {
         let isLight: Bool
 
         /// The store that has created it.
-        var store: String? { XMLReader(xml)?.text(at: "/domain/metadata/*[namespace-uri()='\(DomainXML.namespace)']/@store") }
+        var store: MachineStore? {
+            let path = XMLReader(xml)?.text(at: "/domain/metadata/*[namespace-uri()='\(DomainXML.namespace)']/@store")
+            return path.map { MachineStore(root: URL(filePath: $0)) }
+        }
 
         func uses(network: String) -> Bool {
             XMLReader(xml)?.elements(at: "/domain/devices/interface/source").contains { $0["network"] == network } ?? true
@@ -57,7 +61,8 @@ public struct LibvirtObjects: Sendable {
         }
         try await removeNetworks(lock: store.networkLock, log: log)
         try await removePool(lock: store.poolLock, log: log)
-        return try await domains().first { $0.uses(folder: store.cache.path) }?.domain.name
+        return try await domains().first { $0.store?.cache.path == store.cache.path || $0.uses(folder: store.cache.path) }?.domain
+            .name
     }
 
     private func remove(_ lost: KnownDomain) async throws {
@@ -81,6 +86,7 @@ public struct LibvirtObjects: Sendable {
         for network in try await ownNetworks() {
             if let user = others.first(where: { $0.uses(network: network.name) }) {
                 log("Kept network \(network.name), because \(user.domain.name) uses it")
+                await handOverRegistry(of: network, to: user)
                 continue
             }
             try await blocking {
@@ -89,6 +95,16 @@ public struct LibvirtObjects: Sendable {
             }
             log("Removed network \(network.name)")
         }
+    }
+
+    /// Starts the registry of another store on a network, because the one that has served its machines may have been this store's.
+    private func handOverRegistry(of network: Network, to user: KnownDomain) async {
+        let name = network.name
+        guard let store = user.store, FileManager.default.isWritableFile(atPath: store.root.path),
+            let gateway = try? await host.perform({ try LabNetwork.find($0, name: name)?.gateway })
+        else { return }
+        // Otherwise the next start of one of its machines does so.
+        try? await ImageRegistry(store: store, address: gateway).ensureRunning()
     }
 
     private func removePool(lock file: URL, log: Log) async throws {
@@ -113,14 +129,10 @@ public struct LibvirtObjects: Sendable {
         !host.uri.hasSuffix(":///system") || FileManager.default.fileExists(atPath: "/var/lib/libvirt")
     }
 
-    private func isOwn(_ domain: KnownDomain) -> Bool {
-        guard let path = domain.store, let root = stores.first?.root else { return false }
-        return MachineStore(root: URL(filePath: path)).base.path == root.path
-    }
+    private func isOwn(_ domain: KnownDomain) -> Bool { stores.contains { $0.root.path == domain.store?.base.path } }
 
     private func ownNetworks() async throws -> [Network] {
-        let owners =
-            stores + (try await domains().filter(isOwn).compactMap(\.store).map { MachineStore(root: URL(filePath: $0)) })
+        let owners = stores + (try await domains().filter(isOwn).compactMap(\.store))
         let all = try await host.perform { try $0.networks() }
         return all.filter { network in
             networks.contains(network.name) || owners.contains { $0.libvirtNames.owns(network: network.name) }

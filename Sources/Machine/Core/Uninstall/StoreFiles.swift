@@ -87,7 +87,9 @@ public struct StoreFiles: Sendable {
     }
 
     private var cacheFiles: [URL] {
-        guard Self.isStore(store) else { return [] }
+        // The removal itself takes these two locks.
+        let locks = [store.networkLock.path, store.poolLock.path]
+        guard Self.isStore(store) else { return Self.entries(of: store.cache).filter { locks.contains($0.path) } }
         return Self.entries(of: store.cache).filter { entry in
             let name = entry.lastPathComponent
             return Self.ofCache.contains(name) || name.hasPrefix(".building-") || name.hasPrefix(".") && name.hasSuffix(".lock")

@@ -100,11 +100,12 @@ private struct ServiceTasks {
         return count.map { Int(clamping: $0) }
     }
 
-    /// The number of nodes on which a global service should run.
+    /// The number of nodes on which a global service should run. A failure counts, unless the constraints may exclude its node by now.
     private var nodes: Int {
-        Dictionary(grouping: tasks, by: \.nodeID).values.count { own in
-            guard let last = own.max(by: { $0.time < $1.time }) else { return false }
-            return own.contains(where: \.isWanted) || last.hasEnded && !last.hasLostItsNode
+        let constraints = service.spec.taskTemplate.placement?.constraints ?? []
+        return Dictionary(grouping: tasks, by: \.nodeID).values.count { own in
+            guard !own.contains(where: \.isWanted), let last = own.max(by: { $0.time < $1.time }) else { return true }
+            return last.hasEnded && !last.hasLostItsNode && last.spec.placement?.constraints ?? [] == constraints
         }
     }
 

@@ -69,6 +69,9 @@ struct StackStatusTests {
         var rejected = task("rejected", desired: "shutdown", error: error)
         rejected.nodeID = "n2"
         #expect(StackStatus(services: [global], tasks: [running, rejected]) { _ in nil }.isComplete == isComplete)
+
+        global.spec.taskTemplate.placement = .init(constraints: ["node.id != n2"])
+        #expect(StackStatus(services: [global], tasks: [running, rejected]) { _ in nil }.isComplete)
     }
 
     @Test func `a lesson does not call the end of a program an error`() {

@@ -72,6 +72,17 @@ steps:
     check:
       - {node: manager, role: manager}
       - on: manager
+        run: docker node inspect --format '{{.ManagerStatus.Addr}}' self
+        expect: {stdout: '${machine.manager.ip}:2377'}
+        missing:
+          en: "`manager` advertises `${output}`, not `${machine.manager.ip}:2377`. Run `docker swarm leave --force` on it, and begin again."
+          fr: "`manager` annonce `${output}`, et non `${machine.manager.ip}:2377`. Lancez-y `docker swarm leave --force`, et recommencez."
+      - on: worker1
+        run: nc -zw 3 ${machine.manager.ip} 2377
+        missing:
+          en: "`worker1` does not reach port 2377 of `manager`."
+          fr: "`worker1` n'atteint pas le port 2377 de `manager`."
+      - on: manager
         run: docker swarm join-token worker
         capture:
           token: '(SWMTKN-1-\S+)'
@@ -80,6 +91,7 @@ steps:
       - without --advertise-addr=${machine.manager.ip}
     mistakes:
       - {on: worker1, run: docker swarm init, says: "was created on `worker1`", undo: docker swarm leave --force}
+      - {run: "docker swarm init --advertise-addr=${machine.worker1.ip}", says: advertises, undo: docker swarm leave --force}
 
   - name: worker1 joins
     text:
@@ -231,9 +243,12 @@ steps:
     run: docker node update --availability drain manager
     expect:
       stdout: manager
-    check: {node: manager, availability: drain}
+    check: [{node: manager, availability: drain}, {node: worker1, availability: active}, {node: worker2, availability: active}]
     mistakes:
       - {run: docker node update --availability pause manager, says: "is `pause`, not `drain`"}
+      - run: docker node update --availability drain worker1 && docker node update --availability drain manager
+        says: is `drain`, not `active`
+        undo: docker node update --availability active manager && docker node update --availability active worker1
 
   - name: the manager is drained
     proof: true
@@ -313,9 +328,19 @@ steps:
     timeout: 10m
     expect:
       stdout: {pattern: '^[a-z0-9]{25}$'}
-    check: {service: web, image: "xataz/nginx:mainline", replicas: 4, ports: "8080", networks: backend}
+    check:
+      - {service: web, image: "xataz/nginx:mainline", replicas: 4, ports: "8080", networks: backend}
+      - on: manager
+        run: docker service inspect --format '{{(index .Spec.EndpointSpec.Ports 0).PublishedPort}}' web
+        expect: {stdout: '0'}
+        missing:
+          en: You have named port ${output} for the outside. Let the swarm choose one.
+          fr: Vous avez indiqué le port ${output} pour l'extérieur. Laissez le swarm en choisir un.
     mistakes:
       - {run: "docker service create --detach --name web --publish 8080 xataz/nginx:mainline", says: not in the network `backend`, undo: docker service rm web}
+      - run: docker service create --name web --replicas 4 --network backend --publish 8080:8080 xataz/nginx:mainline
+        says: Let the swarm choose
+        undo: docker service rm web
 
   - name: create a global service
     text:
@@ -343,12 +368,15 @@ steps:
     timeout: 10m
     expect:
       stdout: {pattern: '^[a-z0-9]{25}$'}
-    check: {service: agent, mode: global, networks: backend, image: busybox, command: sleep 1000000}
+    check: {service: agent, mode: global, networks: backend, image: busybox, command: sleep 1000000, nodes: [worker1, worker2]}
     alternatives:
       - run: docker service create --detach --name agent --mode global --network backend --init busybox:latest sh -c 'sleep 1000000'
         undo: docker service rm agent
     mistakes:
       - {run: docker service create --detach --name agent --replicas 0 busybox sleep 1000000, says: "is `replicated`, not `global`", undo: docker service rm agent}
+      - run: docker service create --name agent --mode global --network backend --constraint node.hostname==worker1 busybox sleep 1000000
+        says: worker2
+        undo: docker service rm agent
 
   - name: the services have the expected number of tasks
     proof: true

@@ -76,6 +76,17 @@ steps:
     check:
       - {node: master, role: manager}
       - on: master
+        run: docker node inspect --format '{{.ManagerStatus.Addr}}' self
+        expect: {stdout: '${machine.master.ip}:2377'}
+        missing:
+          en: "`master` advertises `${output}`, not `${machine.master.ip}:2377`. Run `docker swarm leave --force` on it, and begin again."
+          fr: "`master` annonce `${output}`, et non `${machine.master.ip}:2377`. Lancez-y `docker swarm leave --force`, et recommencez."
+      - on: node1
+        run: nc -zw 3 ${machine.master.ip} 2377
+        missing:
+          en: "`node1` does not reach port 2377 of `master`."
+          fr: "`node1` n'atteint pas le port 2377 de `master`."
+      - on: master
         run: docker swarm join-token worker
         capture:
           workerToken: '(SWMTKN-1-\S+)'
@@ -84,6 +95,7 @@ steps:
       - without --advertise-addr ${machine.master.ip}
     mistakes:
       - {on: node1, run: docker swarm init, says: "was created on `node1`", undo: docker swarm leave --force}
+      - {run: docker swarm init --advertise-addr 127.0.0.1, says: "advertises `127.0.0.1:2377`", undo: docker swarm leave --force}
 
   - name: node1 joins as a worker
     text:
@@ -185,12 +197,15 @@ steps:
     run: docker node promote node2
     expect:
       stdout: Node node2 promoted to a manager in the swarm.
-    check: {node: node2, role: manager}
+    check: [{node: node2, role: manager}, {node: node1, role: worker}]
     alternatives:
       - run: docker node update --role manager node2
         undo: docker node demote node2
     mistakes:
       - {on: node2, run: docker node promote node2, says: "is a worker, not a manager"}
+      - run: docker node promote node1 node2
+        says: "`node1` is a manager, not a worker"
+        undo: docker node demote node2 && sleep 5 && docker node demote node1
 
   - name: node2 is reachable as a manager
     proof: true
@@ -255,7 +270,14 @@ steps:
     expect:
       stdout:
         pattern: '^[a-z0-9]{25}$'
-    check: {service: web, replicas: 1, image: "xataz/nginx:mainline", ports: "80:8080"}
+    check:
+      - {service: web, replicas: 1, image: "xataz/nginx:mainline", ports: "80:8080"}
+      - &master-answers
+        expect: {http: {url: 'http://${machine.master.ip}/', timeout: 3s}}
+        missing: {en: No web page comes from port 80 of `master`., fr: Aucune page web n'arrive du port 80 de `master`.}
+      - &node1-answers
+        expect: {http: {url: 'http://${machine.node1.ip}/', timeout: 3s}}
+        missing: {en: No web page comes from port 80 of `node1`., fr: Aucune page web n'arrive du port 80 de `node1`.}
     accepts:
       - without --replicas 1
     mistakes:
@@ -401,12 +423,16 @@ steps:
     expect:
       stdout:
         pattern: '^[a-z0-9]{25}$'
-    check: {service: web, replicas: 5, image: "xataz/nginx:mainline", ports: "80:8080"}
+    check:
+      - {service: web, replicas: 5, image: "xataz/nginx:mainline", ports: "80:8080"}
+      - *master-answers
+      - *node1-answers
     alternatives:
       - run: docker service create --detach --name web --publish published=80,target=8080 xataz/nginx:mainline && docker service scale --detach web=5
         undo: docker service rm web
     mistakes:
       - {run: "docker service create --detach --name web -p 8080:80 xataz/nginx:mainline", says: "It publishes `8080:80`", undo: docker service rm web}
+      - {run: "docker service create --name web --replicas 5 -p 80:8080/udp xataz/nginx:mainline", says: No web page, undo: docker service rm web}
 
   - name: all five replicas run again
     proof: true

@@ -250,6 +250,17 @@ steps:
     check:
       - {node: node-01, role: manager}
       - on: node-01
+        run: docker node inspect --format '{{.ManagerStatus.Addr}}' self
+        expect: {stdout: '${machine.node-01.ip}:2377'}
+        missing:
+          en: "`node-01` advertises `${output}`, not `${machine.node-01.ip}:2377`. Run `docker swarm leave --force` on it, and begin again."
+          fr: "`node-01` annonce `${output}`, et non `${machine.node-01.ip}:2377`. Lancez-y `docker swarm leave --force`, et recommencez."
+      - on: node-02
+        run: nc -zw 3 ${machine.node-01.ip} 2377
+        missing:
+          en: "`node-02` does not reach port 2377 of `node-01`."
+          fr: "`node-02` n'atteint pas le port 2377 de `node-01`."
+      - on: node-01
         run: docker swarm join-token --quiet worker && docker swarm join-token --quiet manager
         capture:
           workerToken: '(SWMTKN-1-\S+)'
@@ -260,6 +271,9 @@ steps:
       - without --listen-addr $(docker-machine ip node-01):2377
     mistakes:
       - {on: node-02, run: docker swarm init, says: "was created on `node-02`", undo: docker swarm leave --force}
+      - run: docker swarm init --advertise-addr ${machine.node-01.ip}:2378 --listen-addr ${machine.node-01.ip}:2378
+        says: advertises
+        undo: docker swarm leave --force
 
   - name: show the join command for managers
     text:

@@ -315,9 +315,19 @@ steps:
     expect:
       stdout:
         contains: [Creating network demo_default, Creating service demo_web, Creating service demo_reader]
-    check: [{service: demo_web, replicas: 2}, {service: demo_reader}]
+    check:
+      - {service: demo_web, replicas: 2}
+      - {service: demo_reader}
+      - on: manager
+        run: docker exec $(docker ps --quiet --latest --filter status=running --filter name=demo_reader) test -f /run/secrets/password
+        missing:
+          en: The container of `demo_reader` does not have the secret `password`.
+          fr: Le conteneur de `demo_reader` n'a pas le secret `password`.
     mistakes:
       - {run: docker stack deploy --compose-file stack.yml dmeo, says: but one called `dmeo_web`, undo: docker stack rm dmeo}
+      - run: sed '/\[password\]/d' stack.yml | docker stack deploy --compose-file - demo
+        says: does not have the secret
+        undo: docker stack rm demo && while docker network inspect demo_default; do sleep 1; done
 
   - name: the stack is listed
     proof: true
@@ -417,12 +427,19 @@ steps:
     expect:
       stdout:
         contains: [Removing service demo_web, Removing service demo_reader]
-    check: [{service: demo_web, exists: false}, {service: demo_reader, exists: false}]
+    check:
+      - {service: demo_web, exists: false}
+      - {service: demo_reader, exists: false}
+      - on: manager
+        run: docker network ls
+        expect: {table: {has: [{where: {NAME: demo_default}, count: 0}]}}
+        missing: {en: The network `demo_default` is still there., fr: Le réseau `demo_default` est toujours là.}
     alternatives:
-      - run: docker service rm demo_web demo_reader
+      - run: docker service rm demo_web demo_reader && until docker network rm demo_default; do sleep 1; done
         undo: docker stack deploy -c stack.yml demo
     mistakes:
       - {run: docker service rm demo, says: "`demo_web` is still there"}
+      - {run: docker service rm demo_web demo_reader, says: "`demo_default` is still there", undo: docker stack deploy -c stack.yml demo}
 
   - name: the stack is gone
     proof: true

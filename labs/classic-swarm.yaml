@@ -154,11 +154,23 @@ steps:
       - on: consul
         run: nc -zw 3 ${machine.manager.ip} 4000
         missing: {en: The manager does not listen on port 4000., fr: Le manager n'écoute pas sur le port 4000.}
+      # Consul keeps the entry of a removed machine for a while, and the next one gets the same address.
+      - on: manager
+        run: docker inspect --format '{{json .Args}}' swarm-agent-master
+        expect: {stdout: {pattern: '"consul://(${machine.consul.ip}|consul):8500/?"'}}
+        missing:
+          en: "`manager` does not look for Consul at `consul://${machine.consul.ip}:8500`. Remove it with `docker-machine rm manager`."
+          fr: "`manager` ne cherche pas Consul à `consul://${machine.consul.ip}:8500`. Supprimez-le avec `docker-machine rm manager`."
       - expect: {http: {url: 'http://${machine.consul.ip}:8500/v1/kv/?keys', contains: '${machine.manager.ip}:2376', timeout: 5s}}
         missing: {en: Consul does not know the engine of `manager`., fr: Consul ne connaît pas le moteur de `manager`.}
     afterRestart: *consul
     mistakes:
       - {run: docker-machine create -d virtualbox --swarm --swarm-master manager, says: No manager runs}
+      - run: >-
+          docker-machine create --swarm --swarm-master --swarm-host tcp://0.0.0.0:4000
+          --swarm-discovery consul://${machine.consul.ip}:8501 manager
+        says: does not look for Consul
+        undo: docker-machine rm -y manager
 
   - name: create node1
     text:
@@ -185,6 +197,18 @@ steps:
         run: docker ps --format '{{.Names}}'
         expect: {stdout: {pattern: '^swarm-agent$'}}
         missing: &node1-unknown {en: node1 has not registered with Consul yet., fr: node1 ne s'est pas encore inscrit dans Consul.}
+      - on: node1
+        run: docker ps --format '{{.Names}}'
+        expect: {stdout: {lacks: swarm-agent-master}}
+        missing:
+          en: "`node1` runs a second manager. Remove it with `docker-machine rm node1`."
+          fr: "`node1` fait tourner un deuxième manager. Supprimez-le avec `docker-machine rm node1`."
+      - on: node1
+        run: docker inspect --format '{{json .Args}}' swarm-agent
+        expect: {stdout: {pattern: '"consul://(${machine.consul.ip}|consul):8500/?"'}}
+        missing:
+          en: "`node1` does not look for Consul at `consul://${machine.consul.ip}:8500`. Remove it with `docker-machine rm node1`."
+          fr: "`node1` ne cherche pas Consul à `consul://${machine.consul.ip}:8500`. Supprimez-le avec `docker-machine rm node1`."
       - expect: {http: {url: 'http://${machine.consul.ip}:8500/v1/kv/?keys', contains: '${machine.node1.ip}:2376', timeout: 5s}}
         missing: *node1-unknown
     alternatives:
@@ -193,6 +217,9 @@ steps:
     afterRestart: *consul
     mistakes:
       - {run: docker-machine create -d virtualbox --swarm node1, says: has not registered}
+      - run: docker-machine create --swarm --swarm-master --swarm-discovery consul://${machine.consul.ip}:8500 node1
+        says: a second manager
+        undo: docker-machine rm -y node1
 
   - name: create node2
     text:
@@ -213,6 +240,18 @@ steps:
         run: docker ps --format '{{.Names}}'
         expect: {stdout: {pattern: '^swarm-agent$'}}
         missing: &node2-unknown {en: node2 has not registered with Consul yet., fr: node2 ne s'est pas encore inscrit dans Consul.}
+      - on: node2
+        run: docker ps --format '{{.Names}}'
+        expect: {stdout: {lacks: swarm-agent-master}}
+        missing:
+          en: "`node2` runs a second manager. Remove it with `docker-machine rm node2`."
+          fr: "`node2` fait tourner un deuxième manager. Supprimez-le avec `docker-machine rm node2`."
+      - on: node2
+        run: docker inspect --format '{{json .Args}}' swarm-agent
+        expect: {stdout: {pattern: '"consul://(${machine.consul.ip}|consul):8500/?"'}}
+        missing:
+          en: "`node2` does not look for Consul at `consul://${machine.consul.ip}:8500`. Remove it with `docker-machine rm node2`."
+          fr: "`node2` ne cherche pas Consul à `consul://${machine.consul.ip}:8500`. Supprimez-le avec `docker-machine rm node2`."
       - expect: {http: {url: 'http://${machine.consul.ip}:8500/v1/kv/?keys', contains: '${machine.node2.ip}:2376', timeout: 5s}}
         missing: *node2-unknown
     alternatives:
@@ -223,6 +262,9 @@ steps:
       - {on: host, run: docker $(docker-machine config --swarm manager) info, expect: {stdout: {lines: {exactly: 3, matching: Healthy}}}, until: 3m}
     mistakes:
       - {run: docker-machine create -d virtualbox node1, says: has not registered}
+      - run: docker-machine create --swarm --swarm-discovery consul://${machine.consul.ip}:8500/other node2
+        says: does not look for Consul
+        undo: docker-machine rm -y node2
 
   - name: docker-machine lists the members
     proof: true
@@ -264,13 +306,16 @@ steps:
     check:
       on: host
       run: echo $DOCKER_HOST
-      expect: {stdout: 'tcp://${machine.manager.ip}:4000'}
+      expect: {stdout: {pattern: '^(tcp://)?${machine.manager.ip}:4000$'}}
       missing: {en: Your shell does not talk to the cluster yet., fr: Votre shell ne s'adresse pas encore au cluster.}
     accepts:
       - without command 2
     afterRestart: *cluster
     mistakes:
       - {run: eval $(docker-machine env manager), says: does not talk to the cluster}
+    alternatives:
+      - run: eval $(docker-machine env manager) && export DOCKER_HOST=${machine.manager.ip}:4000
+        undo: eval $(docker-machine env manager)
 
   - name: the manager lists three nodes
     text:
@@ -319,14 +364,18 @@ steps:
     check:
       on: host
       run: docker $(docker-machine config --swarm manager) ps -a
-      expect: {stdout: {contains: hello-world}}
-      missing: {en: No `hello-world` has run in the cluster yet., fr: Aucun `hello-world` n'a encore tourné dans le cluster.}
+      expect: {stdout: {pattern: 'hello-world.* Exited \(0\)'}}
+      missing:
+        en: The manager lists no `hello-world` that has run in the cluster. Do without `--rm`, because you will need the container.
+        fr: Le manager ne liste aucun `hello-world` qui ait tourné dans le cluster. Évitez `--rm`, car le conteneur vous servira encore.
     alternatives:
       - run: docker run --name hello hello-world
         undo: docker rm hello
     afterRestart: *cluster
     mistakes:
       - {on: consul, run: docker run hello-world, says: has run in the cluster}
+      - {run: docker create --name hello hello-world, says: has run in the cluster, undo: docker rm hello}
+      - {run: docker run --rm hello-world, says: you will need the container}
 
   - name: the list shows where it ran
     text:
@@ -444,11 +493,17 @@ steps:
     on: host
     run: docker-machine ssh node2 sudo iptables -D INPUT -p tcp --dport 2376 -j DROP
     check:
-      on: node2
-      run: sudo iptables -S INPUT
-      expect: {stdout: {lacks: '--dport 2376'}}
-      missing: {en: A firewall still blocks port 2376., fr: Un pare-feu bloque toujours le port 2376.}
+      - on: manager
+        run: nc -zw 2 ${machine.node2.ip} 2376
+        missing: {en: Something still blocks port 2376., fr: Quelque chose bloque toujours le port 2376.}
+      - on: node2
+        run: sudo iptables -S INPUT
+        expect: {stdout: {lacks: '--dport 2376 -j DROP'}}
+        missing: {en: "The port is open, but the rule is still there.", fr: "Le port est ouvert, mais la règle est toujours là."}
     alternatives:
+      - on: node2
+        run: sudo iptables -R INPUT 1 -p tcp --dport 2376 -j ACCEPT
+        undo: sudo iptables -R INPUT 1 -p tcp --dport 2376 -j DROP
       - on: node2
         run: sudo iptables -F INPUT
         undo: sudo iptables -I INPUT -p tcp --dport 2376 -j DROP

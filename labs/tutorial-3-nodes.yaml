@@ -432,7 +432,7 @@ steps:
         undo: docker service rm web
     mistakes:
       - {run: "docker service create --detach --name web -p 8080:80 xataz/nginx:mainline", says: "It publishes `8080:80`", undo: docker service rm web}
-      - {run: "docker service create --name web --replicas 5 -p 80:8080/udp xataz/nginx:mainline", says: No web page, undo: docker service rm web}
+      - {run: "docker service create --name web --replicas 5 -p 80:8080/udp xataz/nginx:mainline", says: "It publishes `80:8080/udp`", undo: docker service rm web}
 
   - name: all five replicas run again
     proof: true

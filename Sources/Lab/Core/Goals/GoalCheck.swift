@@ -159,7 +159,10 @@ struct GoalCheck {
         if let other = wanted.command, ![" ", "/"].contains(where: { " \(command) ".contains("\($0)\(other) ") }) {
             return LessonMessage.command(of: name, command, not: other)
         }
-        let ports = (service.endpoint?.ports ?? []).map { "\($0.published ?? 0):\($0.target ?? 0)" }
+        let ports = (service.endpoint?.ports ?? []).map { port in
+            let transport = port.transport ?? "tcp"
+            return "\(port.published ?? 0):\(port.target ?? 0)" + (transport == "tcp" ? "" : "/\(transport)")
+        }
         if let port = wanted.ports.first(where: { port in !ports.contains { $0 == port || $0.hasSuffix(":\(port)") } }) {
             // In the mode `host`, each node may choose the published port, and the service then has none.
             return LessonMessage.port(port, of: name, has: ports.filter { !$0.hasPrefix("0:") })

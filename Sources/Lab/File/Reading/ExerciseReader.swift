@@ -229,8 +229,9 @@ struct ExerciseReader {
             service.replicas = entry.integer("replicas", in: 0...10_000)
             service.ports =
                 entry.parsedEntries("ports") { port in
-                    guard port.wholeMatch(of: #/([0-9]{1,5}:)?[0-9]{1,5}/#) != nil else {
-                        throw LabError("a port is written PUBLISHED:TARGET, such as 80:8080, or TARGET")
+                    guard port.wholeMatch(of: #/([0-9]{1,5}:)?[0-9]{1,5}(\/(udp|sctp))?/#) != nil else {
+                        throw LabError(
+                            "a port is written PUBLISHED:TARGET, such as 80:8080, or TARGET; add /udp unless it is for TCP")
                     }
                     return port
                 } ?? []

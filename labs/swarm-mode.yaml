@@ -232,15 +232,32 @@ steps:
     expect:
       stdout: {pattern: '^[a-z0-9]{25}$'}
     check:
-      on: manager
-      run: docker secret ls
-      expect:
-        table:
-          has:
-            - where: {NAME: password}
-      missing: {en: The swarm knows no secret `password` yet., fr: Le swarm ne connaît pas encore de secret `password`.}
+      - on: manager
+        run: docker secret ls
+        expect:
+          table:
+            has:
+              - where: {NAME: password}
+        missing: {en: The swarm knows no secret `password` yet., fr: Le swarm ne connaît pas encore de secret `password`.}
+      # Only a task can read a secret. Its value never changes, so one job for each ID is enough.
+      - on: manager
+        run: |-
+          value=/tmp/.secret-$(docker secret inspect --format '{{.ID}}' password)
+          if [ ! -s $value ]; then
+            docker service rm lesson-check >/dev/null 2>&1 || :
+            trap 'docker service rm lesson-check >/dev/null' EXIT
+            docker service create --detach --name lesson-check --restart-condition none --secret password busybox sh -c 'echo "<$(cat /run/secrets/password)>"' >/dev/null
+            until docker service logs --raw lesson-check | grep . >$value; do sleep 0.5; done
+          fi
+          cat $value
+        timeout: 1m
+        expect: {stdout: <open sesame>}
+        missing:
+          en: The secret does not have the text of `password.txt`. A secret cannot be changed, so remove it and create it again.
+          fr: Le secret ne contient pas le texte de `password.txt`. Un secret ne se modifie pas, donc supprimez-le et recréez-le.
     mistakes:
       - {run: docker secret create password.txt password, says: no secret `password`}
+      - {run: echo password.txt | docker secret create password -, says: does not have the text, undo: docker secret rm password}
 
   - name: the secret is listed
     proof: true

@@ -207,8 +207,8 @@ steps:
       run: echo $DOCKER_HOST
       expect: {stdout: '${machine.node-01.url}'}
       missing:
-        en: Your shell does not talk to node-01 yet. Without `eval`, `docker-machine env` only prints the variables.
-        fr: Votre shell ne s'adresse pas encore à node-01. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+        en: In your shell, `DOCKER_HOST` does not name node-01 yet, and `docker-machine` needs that. Without `eval`, `docker-machine env` only prints the variables.
+        fr: Dans votre shell, `DOCKER_HOST` ne désigne pas encore node-01, et `docker-machine` en a besoin. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
     mistakes:
       - {run: docker-machine env node-01, says: only prints}
 
@@ -318,8 +318,8 @@ steps:
       run: echo $DOCKER_HOST
       expect: {stdout: '${machine.node-02.url}'}
       missing:
-        en: Your shell does not talk to node-02 yet. Without `eval`, `docker-machine env` only prints the variables.
-        fr: Votre shell ne s'adresse pas encore à node-02. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+        en: In your shell, `DOCKER_HOST` does not name node-02 yet, and `docker-machine` needs that. Without `eval`, `docker-machine env` only prints the variables.
+        fr: Dans votre shell, `DOCKER_HOST` ne désigne pas encore node-02, et `docker-machine` en a besoin. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
     alternatives:
       - run: source <(docker-machine env --shell bash node-02)
         undo: eval $(docker-machine env node-01)
@@ -404,8 +404,8 @@ steps:
       run: echo $DOCKER_HOST
       expect: {stdout: '${machine.node-03.url}'}
       missing:
-        en: Your shell does not talk to node-03 yet. Without `eval`, `docker-machine env` only prints the variables.
-        fr: Votre shell ne s'adresse pas encore à node-03. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+        en: In your shell, `DOCKER_HOST` does not name node-03 yet, and `docker-machine` needs that. Without `eval`, `docker-machine env` only prints the variables.
+        fr: Dans votre shell, `DOCKER_HOST` ne désigne pas encore node-03, et `docker-machine` en a besoin. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
     alternatives:
       - run: source <(docker-machine env --shell bash node-03)
         undo: eval $(docker-machine env node-02)
@@ -517,8 +517,8 @@ steps:
       run: echo $DOCKER_HOST
       expect: {stdout: '${machine.node-04.url}'}
       missing:
-        en: Your shell does not talk to node-04 yet. Without `eval`, `docker-machine env` only prints the variables.
-        fr: Votre shell ne s'adresse pas encore à node-04. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+        en: In your shell, `DOCKER_HOST` does not name node-04 yet, and `docker-machine` needs that. Without `eval`, `docker-machine env` only prints the variables.
+        fr: Dans votre shell, `DOCKER_HOST` ne désigne pas encore node-04, et `docker-machine` en a besoin. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
     alternatives:
       - run: source <(docker-machine env --shell bash node-04)
         undo: eval $(docker-machine env node-01)
@@ -592,12 +592,13 @@ steps:
       run: echo $DOCKER_HOST
       expect: {stdout: '${machine.node-01.url}'}
       missing:
-        en: Your shell does not talk to node-01 yet. Without `eval`, `docker-machine env` only prints the variables.
-        fr: Votre shell ne s'adresse pas encore à node-01. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
+        en: In your shell, `DOCKER_HOST` does not name node-01 yet, and `docker-machine` needs that. Without `eval`, `docker-machine env` only prints the variables.
+        fr: Dans votre shell, `DOCKER_HOST` ne désigne pas encore node-01, et `docker-machine` en a besoin. Sans `eval`, `docker-machine env` ne fait qu'afficher les variables.
     alternatives:
       - run: source <(docker-machine env --shell bash node-01)
         undo: eval $(docker-machine env node-04)
     mistakes:
+      - {run: unset DOCKER_HOST; export DOCKER_CONTEXT=node-01, says: does not name node-01, undo: unset DOCKER_CONTEXT; eval $(docker-machine env node-04)}
       - {run: docker-machine env node-01, says: only prints}
 
   - name: demote node-02

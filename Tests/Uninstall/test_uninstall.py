@@ -22,7 +22,7 @@ def new_home(folder: Path) -> Path:
 
 
 @pytest.fixture(autouse=True)
-def home(tmp_path, monkeypatch):
+def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     for name in ("MACHINE_CACHE_PATH", "MACHINE_STORAGE_PATH", "DOCKER_CONFIG", "XDG_CONFIG_HOME"):
         monkeypatch.delenv(name, raising=False)
     folder = new_home(tmp_path / "home")
@@ -52,7 +52,7 @@ def files(folder: Path) -> list[str]:
     return sorted(str(file.relative_to(folder)) for file in folder.rglob("*"))
 
 
-def test_nothing_stays_of_labs_instances_machines_and_the_cache(home):
+def test_nothing_stays_of_labs_instances_machines_and_the_cache(home: Path) -> None:
     sh("lab up lab.yaml && lab up --instance job7 lab.yaml && machine create n1 lost")
     sh("MACHINE_LIGHT=0 lab up --instance cached lab.yaml && lab down --instance cached shop")
     shutil.rmtree(home / ".docker/machine/machines/lost")
@@ -71,7 +71,7 @@ def test_nothing_stays_of_labs_instances_machines_and_the_cache(home):
     assert files(home) == []
 
 
-def test_what_belongs_to_others_stays(home, tmp_path):
+def test_what_belongs_to_others_stays(home: Path, tmp_path: Path) -> None:
     store = home / ".docker/machine"
     other = new_home(tmp_path / "other") / ".docker/machine"
     sh(f"machine create mine && machine -s {other} create theirs")
@@ -92,7 +92,7 @@ def test_what_belongs_to_others_stays(home, tmp_path):
     assert on_the_host() == []
 
 
-def test_a_class_has_to_end_first(home):
+def test_a_class_has_to_end_first(home: Path) -> None:
     (home / ".docker/machine/classes").mkdir()
     (home / ".docker/machine/classes/monday.json").write_text("{}")
     before = files(home)
@@ -100,7 +100,7 @@ def test_a_class_has_to_end_first(home):
     assert files(home) == before
 
 
-def test_a_folder_that_is_no_store_keeps_its_files(tmp_path):
+def test_a_folder_that_is_no_store_keeps_its_files(tmp_path: Path) -> None:
     (tmp_path / "project/labs").mkdir(parents=True)
     (tmp_path / "project/labs/shop.json").touch()
     sh("machine -s project uninstall -y")

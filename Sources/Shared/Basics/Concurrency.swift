@@ -1,8 +1,8 @@
-/// What happens to the other calls of ``mapConcurrently(_:limit:afterFailure:_:)`` when one throws.
+/// The treatment of the other calls of ``mapConcurrently(_:limit:afterFailure:_:)`` when one throws.
 public enum FailurePolicy: Sendable {
-    /// All of them run to their end.
+    /// Lets all of them run to their end.
     case finishOthers
-    /// Those that run are cancelled, and no further one starts.
+    /// Cancels the running ones, and starts no further one.
     case cancelOthers
 }
 

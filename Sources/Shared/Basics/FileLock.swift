@@ -52,7 +52,7 @@ public final class FileLock: Sendable {
     /// Releases the lock before its owner's scope ends.
     public func release() { flock(descriptor, LOCK_UN) }
 
-    /// False if the file was removed or replaced since it was opened. The lock then excludes nobody.
+    /// False if the file was removed or replaced since it was opened. The lock then excludes no other process.
     public var isAtItsPath: Bool {
         var opened = stat()
         var present = stat()

@@ -174,14 +174,16 @@ x-task: &task
 
     * All five nodes are `Ready` and `Active`, and three are working managers.
     * The original services run, not new ones: `web` and `api` with two tasks each, `db` with one.
-    * Every node answers `/` and `/?large` on port 8080 in full, with the line `password` from `api` and the existing orders from `db`.
+    * Every node answers `/` and `/?large` on port 8080 in full, with the existing orders from `db`, and with the line `password`,
+      for which `api` reads the secret of that name.
     * No saved setting of a machine would bring the fault back.
   fr: |
     Trouvez la cause et corrigez-la. À la fin :
 
     * Les cinq nœuds sont `Ready` et `Active`, et trois sont des managers opérationnels.
     * Les services d'origine tournent, sans avoir été recréés : `web` et `api` avec deux tâches chacun, `db` avec une.
-    * Sur le port 8080, chaque nœud sert `/` et `/?large` en entier, avec la ligne `password` d'`api` et les commandes existantes de `db`.
+    * Sur le port 8080, chaque nœud sert `/` et `/?large` en entier, avec les commandes existantes de `db` et la ligne `password`,
+      pour laquelle `api` lit le secret du même nom.
     * Aucun réglage enregistré sur une machine ne peut faire revenir la panne.
 
 x-hints: &hints
@@ -213,6 +215,13 @@ x-checks: &healthy
       en: The swarm does not show the services that it had. New ones are no repair.
       fr: Le swarm ne montre pas les services qu'il avait. En créer de nouveaux ne répare rien.
   - on: manager-1
+    run: docker service ls --format '{{.Name}} {{.Replicas}}' | awk '$1 !~ /^(web|api|db)$/ && $2 !~ /^0\// { print $1; exit }'
+    timeout: 30s
+    expect: {stdout: ''}
+    missing:
+      en: The new service `${output}` is running. Remove it, because the original services have to do the work.
+      fr: Le nouveau service `${output}` tourne. Supprimez-le, car c'est aux services d'origine de faire le travail.
+  - on: manager-1
     run: docker node ls
     timeout: 30s
     expect:
@@ -224,8 +233,8 @@ x-checks: &healthy
   - service: db
     replicas: 1
     missing: &tasks
-      en: "Not every service runs with its number of tasks: `web` 2, `api` 2, `db` 1."
-      fr: "Les services n'ont pas tous leur nombre de tâches : `web` 2, `api` 2, `db` 1."
+      en: "Not every service has run steadily with its number of tasks yet. That is 2 for `web` and `api`, and 1 for `db`."
+      fr: "Tous les services ne tournent pas encore de façon stable avec leur nombre de tâches : 2 pour `web` et `api`, 1 pour `db`."
   - {service: api, replicas: 2, missing: *tasks}
   - {service: web, replicas: 2, missing: *tasks}
   - on: host
@@ -238,14 +247,25 @@ x-checks: &healthy
     missing: {en: Not every request to every node gets its whole answer., fr: Toutes les requêtes à tous les nœuds n'obtiennent pas leur réponse complète.}
   - expect: {http: {url: "http://${machine.manager-1.ip}:8080/", contains: "orders: ${orders}"}}
     missing: {en: The shop does not show its orders., fr: La boutique n'affiche pas ses commandes.}
+  - expect: {http: {url: "http://${machine.manager-1.ip}:8080/", contains: "password: 24 characters"}}
+    missing:
+      en: "`api` reads another password than the one in the secret `password`."
+      fr: "`api` lit un autre mot de passe que celui du secret `password`."
   - on: manager-1
     run: ssh ${worker} sudo sh
     input: |
-      if systemctl is-enabled --quiet firewall; then
-        for port in 4789 2377; do grep -s -m 1 "^-.*--dport $port" /etc/iptables/rules.v4 | grep DROP; done
-      fi
+      # Loads the saved rules in an empty network, whose only card has a manager's address, and waits there for a refused packet.
+      is_dropped() {
+        grep -qs "^-.*--dport $2.*DROP" /etc/iptables/rules.v4 || return
+        unshare --net sh -c "ip link set lo name eth0 up; ip address add ${machine.manager-1.ip}/32 dev eth0
+          iptables-restore /etc/iptables/rules.v4
+          timeout 3 bash -c 'exec 3<>/dev/$1/${machine.manager-1.ip}/$2 && echo >&3 && read <&3'" 2>/dev/null
+        [ $? = 124 ]
+      }
+      if systemctl is-enabled --quiet firewall && { is_dropped udp 4789 || is_dropped tcp 2377; }; then echo dropped; fi
       cat /etc/sysctl.d/*.conf | grep '^net.ipv4.ip_forward' | tail -n 1 | grep '= *0'
-      grep -hs '^MTUBytes' /etc/systemd/network/*eth0.network.d/*.conf | grep -v '= *1500'
+      set -- /etc/systemd/network/*eth0.network
+      grep -hs '^MTUBytes' "$1".d/*.conf | tail -n 1 | grep -v '= *1500'
       grep -Es '^[^#]*(DROP|mtu 1280|ip_forward=0)' /var/lib/boot2docker/bootlocal.sh
       echo examined
     expect: {stdout: examined}
@@ -299,6 +319,8 @@ steps:
     alternatives:
       - run: ssh ${worker} 'sudo systemctl disable firewall && sudo iptables -I INPUT -p udp --dport 4789 -j ACCEPT'
         undo: ssh ${worker} 'sudo systemctl enable firewall && sudo iptables -D INPUT -p udp --dport 4789 -j ACCEPT'
+      - run: ssh ${worker} 'sudo sed -i "/^COMMIT/i -I INPUT -p udp --dport 4789 -j ACCEPT" /etc/iptables/rules.v4 && sudo iptables -I INPUT -p udp --dport 4789 -j ACCEPT'
+        undo: ssh ${worker} 'sudo sed -i /ACCEPT/d /etc/iptables/rules.v4 && sudo iptables -D INPUT -p udp --dport 4789 -j ACCEPT'
     accepts:
       - on manager-2
     mistakes:
@@ -399,6 +421,14 @@ steps:
       - on: host
         run: docker-machine start manager-3 && docker-machine start manager-2
         undo: docker-machine kill manager-2 manager-3
+      - on: host
+        run: |-
+          docker-machine start manager-2
+          until docker-machine ssh manager-1 docker node demote manager-3; do sleep 1; done
+          docker-machine start manager-3
+          until docker-machine ssh manager-3 docker ps --quiet --filter name=api | grep .; do sleep 1; done
+          docker-machine ssh manager-1 docker node promote manager-3
+        undo: docker-machine kill manager-2 manager-3
     mistakes:
       - on: manager-1
         run: docker node rm --force manager-2
@@ -496,6 +526,7 @@ steps:
           ExecStart=sh -c 'until grep -qvx 1500 /sys/class/net/eth0/mtu; do sleep 1; done; \
             nft "table inet card { chain in { type filter hook prerouting priority -450; udp dport 4789 ip length > 1280 drop; }; }"; \
             until grep -qx 1500 /sys/class/net/eth0/mtu; do sleep 1; done; nft delete table inet card'
+          Restart=always
           [Install]
           WantedBy=multi-user.target
       - on: manager-1
@@ -516,12 +547,16 @@ steps:
       ssh ${worker} 'sudo rm /etc/systemd/network/*/mtu.conf'
     alternatives:
       - run: ssh ${worker} 'sudo sed -i s/1280/1500/ /etc/systemd/network/*/mtu.conf && sudo ip link set eth0 mtu 1500'
-        undo: ssh ${worker} 'sudo sed -i s/1500/1280/ /etc/systemd/network/*/mtu.conf && sudo systemctl restart card && sudo ip link set eth0 mtu 1280 && sleep 2'
+        undo: ssh ${worker} 'sudo sed -i s/1500/1280/ /etc/systemd/network/*/mtu.conf && sudo ip link set eth0 mtu 1280 && sleep 3'
+      - run: ssh ${worker} 'for folder in /etc/systemd/network/*eth0.network.d; do printf "[Link]\nMTUBytes=1500\n" | sudo tee $folder/zz.conf; done && sudo ip link set eth0 mtu 1500'
+        undo: ssh ${worker} 'sudo rm /etc/systemd/network/*/zz.conf && sudo ip link set eth0 mtu 1280 && sleep 3'
     accepts:
       - eth1 for eth0   # another name of the same card
       - on manager-2
     mistakes:
       - run: docker service update --detach --force web
+        says: gets its whole answer
+      - run: ssh ${worker} 'sudo ip link set eth0 mtu 1500 && sleep 3 && sudo ip link set eth0 mtu 1280 && sleep 3'
         says: gets its whole answer
       - run: ssh ${worker} sudo ip link set eth0 mtu 1500
         says: still in the saved settings
@@ -577,6 +612,9 @@ steps:
     mistakes:
       - run: docker service update --detach --env-rm PASSWORD_FILE api
         says: gets its whole answer
+        undo: docker service update --detach --env-add PASSWORD_FILE=/run/secrets/password api
+      - run: docker service update --detach --env-add PASSWORD_FILE=/etc/hostname api
+        says: another password
         undo: docker service update --detach --env-add PASSWORD_FILE=/run/secrets/password api
     afterwards:
       en: |
@@ -954,6 +992,9 @@ steps:
       - run: docker service update --detach --publish-add 8081:80 db
         says: gets its whole answer
         undo: docker service update --detach --publish-rm 80 db
+      - run: docker service create --detach --name db2 --network name=back,alias=db --constraint node.labels.storage==ssd --mount source=orders,target=/data swarmlab/shop:2
+        says: The new service `db2`
+        undo: docker service rm db2
     afterwards:
       en: |
         **The cause.** `db` had been taken out of the network `back`. A service's name only resolves in the networks to which it is
@@ -1108,6 +1149,10 @@ steps:
     alternatives:
       - run: for node in worker-1 worker-2; do ssh $node sudo mkdir -p /srv/pictures; done
         undo: for node in worker-1 worker-2; do ssh $node sudo rm -rf /srv/pictures; done; docker service update --detach --force api
+      - run: |-
+          for node in worker-1 manager-3; do ssh $node sudo mkdir -p /srv/pictures; done
+          docker service update --detach --constraint-rm node.role==worker $(printf -- '--constraint-add node.hostname!=%s ' worker-2 manager-1 manager-2) api
+        undo: for node in worker-1 manager-3; do ssh $node sudo rm -rf /srv/pictures; done; docker service rollback --detach api; docker service update --detach --force api
     mistakes:
       - run: sudo mkdir -p /srv/pictures
         says: its number of tasks
@@ -1162,6 +1207,9 @@ steps:
       - run: docker service scale --detach web=3
         says: its number of tasks
         undo: docker service scale --detach web=2
+      - run: docker service create --detach --name web2 --mode global --constraint node.role==worker --network back --env BACKEND=http://api --publish mode=host,published=8080,target=80 swarmlab/shop:2
+        says: The new service `web2`
+        undo: docker service rm web2
     afterwards:
       en: |
         **The cause.** Port 8080 was published in the mode `host`, which bypasses the routing mesh. Only the two nodes with a task of `web`

@@ -412,7 +412,11 @@ public actor LessonGuide {
         guard exercises.indices.contains(target), target <= exercises.count(where: { $0 < progress.position.step }) else {
             return
         }
-        (stage.phase, stage.unmet, stage.notice) = (.busy(LessonMessage.newMachines), nil, nil)
+        stage.phase = .busy(LessonMessage.newMachines)
+        stage.unmet = nil
+        stage.notice = nil
+        // Until an exercise is done, a chosen answer is shown as a wrong one.
+        stage.chosen = nil
         var notice: LocalizedText?
         do {
             await saving?.value

@@ -92,6 +92,13 @@ def test_what_belongs_to_others_stays(home: Path, tmp_path: Path) -> None:
     assert on_the_host() == []
 
 
+def test_a_certificate_authority_from_before_the_first_machine_stays(home: Path, tmp_path: Path) -> None:
+    other = new_home(tmp_path / "other") / ".docker/machine"
+    sh(f"machine -s {other} create first && mv {other}/certs {home}/.docker/machine && machine -s {other} uninstall -y")
+    sh("machine create n1 && machine uninstall -y")
+    assert sorted(file.name for file in (home / ".docker/machine").iterdir()) == ["certs"]
+
+
 def test_a_class_has_to_end_first(home: Path) -> None:
     (home / ".docker/machine/classes").mkdir()
     (home / ".docker/machine/classes/monday.json").write_text("{}")

@@ -42,6 +42,6 @@ enum UninstallCommand {
         }
         guard !installation.keptMachines.isEmpty else { return }
         let kept = installation.keptMachines.joined(separator: ", ")
-        Terminal.out("These machines are not Swarmlab's own, and stay with their keys and certificates: \(kept)")
+        Terminal.out("These other machines stay with their keys and certificates: \(kept)")
     }
 }

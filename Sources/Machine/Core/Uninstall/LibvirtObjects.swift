@@ -44,8 +44,8 @@ public struct LibvirtObjects: Sendable {
         self.host = host
         self.containerHost = containerHost
         guard hasLibvirt else { return }
-        let known = Set(stores.flatMap { store in store.names().compactMap { try? store.load($0).driver.domainUUID } })
-        lostDomains = try await domains().filter { isOwn($0) && !known.contains($0.domain.uuid) }.map(\.domain.name).sorted()
+        let known = Set(stores.flatMap(Self.domainNames))
+        lostDomains = try await domains().filter(isOwn).map(\.domain.name).filter { !known.contains($0) }.sorted()
         networks = try await ownNetworks().map(\.name).sorted()
         pool = try await host.perform { try $0.storagePool(named: DiskPool.name)?.targetPath }
     }
@@ -61,8 +61,8 @@ public struct LibvirtObjects: Sendable {
         }
         try await removeNetworks(lock: store.networkLock, log: log)
         try await removePool(lock: store.poolLock, log: log)
-        return try await domains().first { $0.store?.cache.path == store.cache.path || $0.uses(folder: store.cache.path) }?.domain
-            .name
+        let cache = store.cache.path
+        return try await domains().first { $0.store?.cache.path == cache || $0.uses(folder: cache) }?.domain.name
     }
 
     private func remove(_ lost: KnownDomain) async throws {
@@ -127,6 +127,11 @@ public struct LibvirtObjects: Sendable {
     /// False on a laptop that only uses remote hosts.
     private var hasLibvirt: Bool {
         !host.uri.hasSuffix(":///system") || FileManager.default.fileExists(atPath: "/var/lib/libvirt")
+    }
+
+    /// Returns the domains of a store's machines, also of those whose configuration is unreadable.
+    private static func domainNames(of store: MachineStore) -> [String] {
+        store.names().flatMap { name in [store.libvirtNames.domain(name), (try? store.load(name))?.driver.domainName ?? name] }
     }
 
     private func isOwn(_ domain: KnownDomain) -> Bool { stores.contains { $0.root.path == domain.store?.base.path } }

@@ -10,8 +10,7 @@ public struct StoreFiles: Sendable {
     private static let ofStore: Set = [
         ".certs.lock", ".claim.lock", ".hosts.lock", ".instance", ".parking.lock", "classes", "closed", "course.page.html",
         "finished-lessons.json", "hosts", "hosts.json", "labs", "loaded", "networks", "parked", "pytest", "pytest.lock",
-        "registry",
-        RegistrySettings.fileName, "trusted-lessons", "uploads",
+        "registry", RegistrySettings.fileName, "trusted-lessons", "uploads",
     ]
     private static let ofCache: Set = [
         "acceleration.json", "digests", "engines", "images", "kernel.json", "loaded", "registry", "served", "systems",
@@ -27,8 +26,8 @@ public struct StoreFiles: Sendable {
     init(store: MachineStore, environment: [String: String]) {
         func folder(_ variable: String) -> URL? { environment[variable].flatMap { $0.hasPrefix("/") ? URL(filePath: $0) : nil } }
         self.store = store
-        settings = (folder("XDG_CONFIG_HOME") ?? folder("HOME")?.appending(path: ".config"))?.appending(
-            path: "swarmlab/settings.yaml")
+        let configuration = folder("XDG_CONFIG_HOME") ?? folder("HOME")?.appending(path: ".config")
+        settings = configuration?.appending(path: "swarmlab/settings.yaml")
         dockerSettings = folder("DOCKER_CONFIG") ?? folder("HOME")?.appending(path: ".docker")
     }
 
@@ -80,10 +79,17 @@ public struct StoreFiles: Sendable {
     private func ownFiles(in store: MachineStore) -> [URL] {
         guard Self.isStore(store) else { return [] }
         let known = Self.entries(of: store.root).filter { Self.ofStore.contains($0.lastPathComponent) }
-        // The machines that stay trust this CA, and so will the next ones of a docker-machine that has left its images here.
-        let hasOtherImages = Self.entries(of: store.root.appending(path: "cache")).contains { $0.pathExtension == "iso" }
-        let needsCertificates = !store.names().isEmpty || hasOtherImages
-        return known + (needsCertificates ? [] : [store.certificates].filter(Self.exists))
+        // The machines that stay trust this CA.
+        let ownsCertificates = store.names().isEmpty && Self.hasCreatedAuthority(of: store)
+        return (ownsCertificates ? [store.certificates] : []) + known
+    }
+
+    /// Returns false for a CA of the original docker-machine. Swarmlab creates a lock file before its own one.
+    private static func hasCreatedAuthority(of store: MachineStore) -> Bool {
+        guard let lock = store.root.appending(path: ".certs.lock").modificationDate,
+            let authority = store.certificates.appending(path: "ca.pem").modificationDate
+        else { return false }
+        return lock <= authority
     }
 
     private var cacheFiles: [URL] {

@@ -99,6 +99,21 @@ def test_a_certificate_authority_from_before_the_first_machine_stays(home: Path,
     assert sorted(file.name for file in (home / ".docker/machine").iterdir()) == ["certs"]
 
 
+def test_the_network_of_a_machine_that_stays_remains_closed(home: Path) -> None:
+    store = home / ".docker/machine"
+    sh("lab up lab.yaml")
+    (store / "labs/shop.json").unlink()
+    configuration = store / "machines/m1/config.json"
+    text = configuration.read_text()
+    configuration.write_text("{")
+    assert "needs its rules" in sh("machine uninstall -y", fails=True)
+    assert "swarmlab" in sh("nft list tables")
+
+    configuration.write_text(text)
+    sh("machine uninstall -y")
+    assert on_the_host() == []
+
+
 def test_a_class_has_to_end_first(home: Path) -> None:
     (home / ".docker/machine/classes").mkdir()
     (home / ".docker/machine/classes/monday.json").write_text("{}")

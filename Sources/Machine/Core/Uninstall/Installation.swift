@@ -74,10 +74,19 @@ public struct Installation: Sendable {
         }
         let cacheUser = try await libvirt.remove(log: log)
         for store in stores.map(\.store) {
-            for network in store.closedNetworkNames { try await ClosedNetwork(network, in: store).dismantle() }
+            for network in store.closedNetworkNames { try await dismantle(network, in: store) }
         }
         if let cacheUser { log("Kept \(own.store.cache.path), because \(cacheUser) uses it") }
         try files.remove(keepingCache: cacheUser != nil)
+    }
+
+    /// Removes the rules of a closed network, unless it was kept for a machine, which could then reach outside.
+    private func dismantle(_ network: String, in store: MachineStore) async throws {
+        guard try await own.host.perform({ try $0.network(named: network) == nil }) else {
+            throw MachineError.failed(
+                "a machine that stays is on the closed network \"\(network)\", and needs its rules: remove it, and repeat this")
+        }
+        try await ClosedNetwork(network, in: store).dismantle()
     }
 
     /// Leaves the work to `lab`, which also ends the lab's processes and removes its Docker context.

@@ -68,6 +68,24 @@ def test_services_that_do_not_run_say_why(tmp_path: Path) -> None:
         assert reason in done.stdout
 
 
+def test_a_failed_health_check_is_named_although_the_server_ends_properly(tmp_path: Path) -> None:
+    server = """image: busybox, command: [sh, -c, 'trap "exit 0" TERM; sleep 600 & wait']"""
+    check = "healthcheck: {test: 'false', interval: 1s}"
+    once = "deploy: {restart_policy: {condition: on-failure}}"
+    file = tmp_path / "compose.yaml"
+    file.write_text(
+        "name: shop\n"
+        "services:\n"
+        f"  restarted: {{{server}, {check}}}\n"
+        f"  stopped: {{{server}, {check}, {once}}}\n"
+        f"  job: {{image: busybox, command: sleep 3, healthcheck: {{test: 'false', interval: 1s, retries: 50}}, {once}}}\n"
+    )
+    done = attempt(file)
+    assert done.returncode == 1, done.stderr
+    assert done.stdout.count("its health check fails") == 2, done.stdout
+    assert "shop_job has finished (1/1)" in done.stdout
+
+
 def test_a_task_without_a_node_is_reported_while_others_still_start(tmp_path: Path) -> None:
     file = tmp_path / "compose.yaml"
     file.write_text(

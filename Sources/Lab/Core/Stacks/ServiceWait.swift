@@ -38,9 +38,12 @@ public struct ServiceWait {
     /// - Throws: ``LabError`` if no manager answers in the end.
     public mutating func run() async throws -> StackStatus {
         var (failedChecks, shown) = (0, "")
+        var healthStops = HealthStops(lab)
         while true {
-            if let sample = try await sample() {
-                let status = judge(sample, machines: try await lab.machines())
+            if let reported = try await sample() {
+                let machines = try await lab.machines()
+                let sample = await healthStops.marking(reported, machines: machines)
+                let status = judge(sample, machines: machines)
                 // The swarm needs a moment to create and to replace tasks.
                 failedChecks = isHopeless(status) ? failedChecks + 1 : 0
                 let mayProve = status.services.allSatisfy { $0.isComplete || $0.isOnProbation }

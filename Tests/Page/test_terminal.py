@@ -53,6 +53,11 @@ def test_a_beginner_finds_the_way_with_the_keys_on_the_screen(terminal: Terminal
     screen = terminal.shows("Waiting for your solution")
     assert screen.splitlines()[-1].split() == ["host", "master", "node1", "node2", "F8", "next", "tab"]
 
+    # A command that changes nothing is an attempt, too.
+    terminal.shows("docker@master")
+    terminal.press("hostname", "Enter")
+    terminal.shows("master is not part of a swarm")
+
     terminal.press("F8")
     terminal.shows("docker@node1")
     terminal.press("docker swarm init", "Enter")

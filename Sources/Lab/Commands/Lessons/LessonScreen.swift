@@ -1,5 +1,6 @@
 import Foundation
 import LabCore
+import LabFile
 import MachineHost
 
 /// Shows a lesson in one part of its terminal, and passes the learner's keys on.
@@ -70,6 +71,7 @@ struct LessonScreen {
             for await event in events {
                 switch event {
                 case .view(let view): await screen.show(view, guide)
+                case .key(.letter(LessonWindows.commandKey)): await guide.noteAttempt()
                 case .key(let key): if await !screen.obey(key, guide) { return }
                 case .tick: break
                 }
@@ -119,20 +121,20 @@ struct LessonScreen {
         case .letter("q"): return false
         case .letter("h") where page().folded > 0: unfolds += 1
         case .letter("h"): await guide.send(.hint)
-        case .letter("s") where lab.topology.usesRoot: await typeNext()
+        case .letter("s") where lab.topology.usesRoot: await typeNext(guide)
         case .letter("s"): await showSolution(guide)
         case .letter("n"), .enter: await goOn(guide)
         case .letter("u") where !view.exercises.isEmpty:
             mode = .undo(view.current ?? view.exercises.count - 1)
             await focus()
         case .letter("w"): (mode, offset) = (mode == .overview ? .exercise : .overview, 0)
-        case .letter("r"): await typeNext()
+        case .letter("r"): await typeNext(guide)
         case .letter(let digit): if let number = digit.wholeNumberValue { await guide.send(.answer(number - 1)) }
         case .click(let line):
             let page = page()
             let lines = page.lines
             guard mode == .exercise, line < room(for: page), lines.indices.contains(line + offset) else { break }
-            if let command = lines[line + offset].command { await windows.type(command) }
+            if let command = lines[line + offset].command { await type(command, guide) }
             if let answer = lines[line + offset].answer { await guide.send(.answer(answer)) }
         case .up: offset = max(0, offset - 3)
         case .down: offset += 3
@@ -172,15 +174,20 @@ struct LessonScreen {
         guard view.phase == .learning else { return }
         let commands = await guide.typedSolution()
         if commands.isEmpty { await guide.send(.solve) }
-        for command in commands { await windows.type(command) }
+        for command in commands { await type(command, guide) }
     }
 
     /// Types the next command of the text.
-    private mutating func typeNext() async {
+    private mutating func typeNext(_ guide: LessonGuide) async {
         let commands = page().commands
         guard typed < commands.count else { return }
-        await windows.type(commands[typed])
+        await type(commands[typed], guide)
         typed += 1
+    }
+
+    private func type(_ command: TypedCommand, _ guide: LessonGuide) async {
+        await windows.type(command)
+        await guide.noteAttempt()
     }
 
     // MARK: Drawing

@@ -13,6 +13,9 @@ struct LessonWindows: Sendable {
     var shells: [String: [String]] = [:]
     private let phrases: Phrases
 
+    /// The key that the lesson receives whenever the learner enters a command in a shell.
+    static let commandKey: Character = "!"
+
     private static let session = "lesson"
     private static let host = "host"
 
@@ -69,6 +72,8 @@ struct LessonWindows: Sendable {
             // The tabs need the room.
             ("status-left", ""), ("window-status-format", " #W "), ("window-status-current-format", "#[reverse] #W "),
             ("status-right", "\(phrases.nextTab) "),
+            // Otherwise the Enter of a pasted command escapes its binding.
+            ("assume-paste-time", "0"),
         ] { try await check(["set-option", "-g", name, value]) }
         try await check(["bind-key", "-n", "F8", "next-window"])
         for (key, letter) in [
@@ -77,6 +82,8 @@ struct LessonWindows: Sendable {
         ] {
             try await check(["bind-key", "-n", key, "send-keys", "-t", pane, letter])
         }
+        let inShell = "send-keys Enter ; send-keys -t \(pane) '\(Self.commandKey)'"
+        try await check(["bind-key", "-n", "Enter", "if-shell", "-F", "#{==:#{pane_id},\(pane)}", "send-keys Enter", inShell])
         try await check(["set-hook", "-g", "session-window-changed", "join-pane -b -d -v -l 55% -s \(pane)"])
         // A closed terminal ends the shells. The lesson continues at the same exercise later.
         try await check(["set-hook", "-g", "client-attached", "set-option -g destroy-unattached on"])

@@ -115,8 +115,10 @@ package struct ClassStart {
         for room in rooms { director.trainer.tell("\(room.host) has room for \(room.students) students") }
         let total = rooms.reduce(0) { $0 + $1.students }
         guard total < new, !overcommits else { return }
+        let limits = rooms.map { "on \($0.host), \($0.limit)" }.joined(separator: "; ")
         throw LabError(
-            "the hosts have room for \(total) more students, not for \(new): add a host with --hosts, or use --overcommit")
+            "the hosts have room for \(total) more students, not for \(new) (\(limits)): "
+                + "add a host with --hosts, or use --overcommit")
     }
 
     /// Shows the progress until everybody can begin.

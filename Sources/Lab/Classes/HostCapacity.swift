@@ -5,6 +5,8 @@ import LabHosts
 public struct HostCapacity: Sendable, Equatable {
     public let host: String
     public let students: Int
+    /// What the host lacks for more students, with the amounts.
+    public let limit: String
 
     /// `make bench-class` measures these values.
     private enum Need {
@@ -21,8 +23,15 @@ public struct HostCapacity: Sendable, Equatable {
         let machines = max(1, lab.machines.count)
         let memory = ClassLab.memory(of: lab)
         let perProcessor = (lab.isLight ? Need.labsPerProcessor : Need.virtualLabsPerProcessor) * 3 / Double(machines)
-        students = max(
-            0, min((report.freeMemory - Need.reserve) / max(1, memory), Int(Double(report.processors) * perProcessor) - present))
+        let byMemory = (report.freeMemory - Need.reserve) / max(1, memory)
+        let byProcessors = Int(Double(report.processors) * perProcessor)
+        students = max(0, min(byMemory, byProcessors - present))
+        limit =
+            if byMemory <= byProcessors - present {
+                "each needs \(memory) MiB of RAM, and \(report.freeMemory) MiB are free"
+            } else {
+                "its CPUs are enough for \(byProcessors) in all"
+            }
     }
 
     /// Gives the next student the best host.

@@ -73,6 +73,8 @@ struct ClassPlanTests {
         let rooms = [HostCapacity(small, of: "small", lab: lab), HostCapacity(large, of: "large", lab: lab)]
         #expect(rooms[0].students < rooms[1].students && rooms[0].students > 0)
         #expect(HostCapacity(large, of: "large", lab: lab, present: 90).students < rooms[1].students)
+        #expect(rooms[0].limit.contains("\(small.freeMemory) MiB are free"))
+        #expect(HostCapacity(large, of: "large", lab: lab, present: 90).limit.contains("CPUs"))
         var load: [String: Int] = [:]
         for _ in 0..<10 { load[HostCapacity.best(of: rooms, load: load) ?? "", default: 0] += 1 }
         #expect(load["small", default: 0] > 0 && load["large", default: 0] > load["small", default: 0])

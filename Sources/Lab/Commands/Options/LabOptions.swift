@@ -61,7 +61,7 @@ struct LabOptions: ParsableArguments {
 
     /// The stores that `lab ls` shows: the chosen instance, or the user's own store and all its instances.
     var visibleStores: [MachineStore] {
-        chosenInstance == nil ? [ownStore] + ownStore.instanceNames().map(ownStore.instance) : [machineStore]
+        chosenInstance == nil ? ownStore.withInstances() : [machineStore]
     }
 
     func fleet() async throws -> any Fleet { try await fleet(of: machineStore) }

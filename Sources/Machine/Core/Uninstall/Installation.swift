@@ -43,7 +43,7 @@ public struct Installation: Sendable {
                     + "on the computer that has begun it")
         }
         self.own = own
-        stores = [own] + store.instanceNames().map { Machines(store: store.instance($0), libvirtURI: own.libvirtURI) }
+        stores = store.withInstances().map { Machines(store: $0, libvirtURI: own.libvirtURI) }
         var machines: [Machine] = []
         var kept: [String] = []
         for (name, loaded) in stores.flatMap({ $0.all().sorted { $0.name < $1.name } }) {

@@ -34,7 +34,7 @@ public struct StoreFiles: Sendable {
     /// The folders and the file that have something to remove.
     public var present: [URL] {
         let candidates = [
-            (path: store.root, isUsed: stores.contains { !ownFiles(in: $0).isEmpty }),
+            (path: store.root, isUsed: store.withInstances().contains { !ownFiles(in: $0).isEmpty }),
             (path: store.cache, isUsed: !cacheFiles.isEmpty),
         ]
         return candidates.filter(\.isUsed).map(\.path) + [settings].compactMap(\.self).filter(Self.exists)
@@ -61,7 +61,7 @@ public struct StoreFiles: Sendable {
             try cacheFiles.forEach(Self.remove)
             rmdir(store.cache.path)
         }
-        for store in stores.reversed() {
+        for store in store.withInstances().reversed() {
             try ownFiles(in: store).forEach(Self.remove)
             for folder in [store.machines, store.root.appending(path: "instances"), store.root] { rmdir(folder.path) }
         }
@@ -73,8 +73,6 @@ public struct StoreFiles: Sendable {
             for name in ["contexts/meta", "contexts/tls", "contexts", ""] { rmdir(dockerSettings.appending(path: name).path) }
         }
     }
-
-    private var stores: [MachineStore] { [store] + store.instanceNames().map(store.instance) }
 
     private func ownFiles(in store: MachineStore) -> [URL] {
         guard Self.isStore(store) else { return [] }

@@ -72,6 +72,9 @@ public struct MachineStore: Sendable {
         return names.filter(MachineName.isValid).sorted()
     }
 
+    /// This store, and then its instances.
+    public func withInstances() -> [MachineStore] { [self] + instanceNames().map(instance) }
+
     /// Removes an instance that has no machines, not even parked ones. Does nothing for other stores.
     public func removeIfUnused() {
         guard instanceName != nil, names().isEmpty else { return }

@@ -49,7 +49,7 @@ public struct ParkingLot: Sendable {
     /// The lots of a user's store and of all its instances, which share one limit.
     public static func all(around store: MachineStore) -> [ParkingLot] {
         let base = MachineStore(root: store.base, cache: store.cache)
-        return ([base] + base.instanceNames().map(base.instance)).map(ParkingLot.init)
+        return base.withInstances().map(ParkingLot.init)
     }
 
     /// The complete entries, the last one that was parked first.

@@ -1,5 +1,6 @@
-# Three servers for site.yml: lab run role.yaml --allow internet -- ansible-playbook site.yml
+# Three servers for site.yml: lab run role.yaml -- ansible-playbook site.yml
 name: role
+allow: [internet]  # the playbook downloads packages
 defaults: {system: debian-13}
 groups: {leader: , followers: }
 machines:

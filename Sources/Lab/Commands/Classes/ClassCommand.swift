@@ -7,7 +7,7 @@ import MachineHost
 struct ClassCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "class", abstract: "Give each student of a class a lab of their own, on one or several hosts.",
-        discussion: "Students only need a browser. The instructor sees each student's progress.",
+        discussion: "Students only need a browser. The trainer sees each student's progress.",
         subcommands: [
             ClassUp.self, ShowClass.self, OpenClass.self, PrintSheet.self, MoveStudents.self, ClassDown.self, ServeClass.self,
         ],
@@ -59,7 +59,7 @@ struct ShowClass: AsyncParsableCommand {
 
 struct OpenClass: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "open", abstract: "Open the instructor's web UI, with each student's progress and terminals.",
+        commandName: "open", abstract: "Open the trainer's web UI, with each student's progress and terminals.",
         discussion:
             "The command also records the progress, so that students can continue after a host has failed. Ctrl-C ends the command, but not the class."
     )

@@ -121,7 +121,7 @@ steps:
 
   - name: plain frames from other machines are dropped
     on: manager-1
-    run: sudo nft list chain inet swarmd sealed-in
+    run: sudo nft list chain inet swarmd unsealed
     expect:
       stdout: {contains: '@th,96,24'}
 

@@ -8,9 +8,11 @@ from pathlib import Path
 
 import pytest
 from harness import on, sh
-from publisher import NAMES
+from publisher import NAMES, PORT
 
 EXAMPLES = Path(__file__).parents[2] / "integrations/examples"
+#: The packages of the images are on the host instead of the internet.
+ALLOW_PACKAGES = f"--allow host:{PORT}"
 #: Each round takes emulated machines half a minute. The nightly workflow asks for 20.
 ROUNDS = int(os.environ.get("SWARMLAB_REWINDS", "3"))
 #: Docker returns with the checkpoint "installed", so that each reset has something to remove.
@@ -27,6 +29,10 @@ for round in $(seq $1); do
     lab exec -- '! command -v docker && test ! -e /var/lib/docker && ! pgrep -x dockerd'
 done
 """
+ROLE = """
+- ansible.builtin.apt: {name: tini, update_cache: true}
+- ansible.builtin.wait_for: {host: "{{ groups.followers[0] }}", port: 22, timeout: 10}
+"""
 
 
 @pytest.mark.parametrize("image", NAMES)
@@ -37,7 +43,7 @@ def test_a_playbook_forms_a_swarm_that_each_reset_removes(image: str) -> None:
     start = time.monotonic()
     sh(f"lab up lab.yaml --system {NAMES[image]}", timeout=2000)
     boot = time.monotonic() - start
-    sh(f"lab run lab.yaml -- bash rewinds.sh {ROUNDS}", timeout=5400)
+    sh(f"lab run lab.yaml {ALLOW_PACKAGES} -- bash rewinds.sh {ROUNDS}", timeout=5400)
     assert re.search(r"Reboot the last node.*?changed: \[n3\]", Path("first").read_text(), re.DOTALL)
     assert ("firewalld runs] changed" in re.sub(r"\*+\n", "", Path("first").read_text())) == (image == "rocky")
     assert re.findall(r"changed=(\d+)", Path("second").read_text()) == ["0", "0", "0"]
@@ -49,11 +55,27 @@ def test_a_playbook_forms_a_swarm_that_each_reset_removes(image: str) -> None:
     )
 
 
+def test_a_role_needs_only_the_files_of_the_guide(monkeypatch: pytest.MonkeyPatch) -> None:
+    guide = (EXAMPLES.parents[1] / "docs/guides/systems.md").read_text()
+    lab_file, playbook, console, script = re.findall(r"```\w+\n(.*?)```", guide, re.DOTALL)
+    Path("roles/my_role/tasks").mkdir(parents=True)
+    Path("roles/my_role/tasks/main.yml").write_text(ROLE)
+    Path("role.yaml").write_text(lab_file)
+    Path("site.yml").write_text(playbook)
+    Path("test.sh").write_text(script)
+    monkeypatch.setenv("ANSIBLE_TIMEOUT", "120")
+    command = console.removeprefix("$ ").strip().replace(" -- ", f" {ALLOW_PACKAGES} -- ")
+    output = sh(f"{command} </dev/null", timeout=1700)
+    assert re.findall(r"(n\d) +: ok=3 +changed=1 ", output) == ["n1", "n2"]
+    output = sh(f"chmod +x test.sh; lab run role.yaml {ALLOW_PACKAGES} -- ./test.sh </dev/null", timeout=1700)
+    assert "Timeout when waiting for n2:22" in output
+
+
 def test_the_script_of_the_guide_passes_as_it_is_printed() -> None:
     shutil.copytree(EXAMPLES / "ansible", ".", dirs_exist_ok=True)
     guide = (EXAMPLES.parents[1] / "docs/guides/systems.md").read_text()
     Path("test.sh").write_text(re.findall(r"```sh\n(.*?)```", guide, re.DOTALL)[0])
-    output = sh("chmod +x test.sh; lab run role.yaml -- ./test.sh </dev/null", timeout=3400)
+    output = sh(f"chmod +x test.sh; lab run role.yaml {ALLOW_PACKAGES} -- ./test.sh </dev/null", timeout=3400)
     assert "The connections return" in output
 
 

@@ -19,9 +19,10 @@ chown -R "$user:" "$home/.ssh"
 echo "$3" >>/etc/hosts
 
 # The names of the other machines have no domain, and systemd-resolved does not ask the name server for such names.
+# With LLMNR, it would also find their link-local IPv6 addresses, over which connections pass network faults.
 if [ -d /run/systemd/resolve ]; then
     mkdir -p /etc/systemd/resolved.conf.d
-    printf '[Resolve]\nResolveUnicastSingleLabel=yes\n' >/etc/systemd/resolved.conf.d/swarmlab.conf
+    printf '[Resolve]\nResolveUnicastSingleLabel=yes\nLLMNR=no\n' >/etc/systemd/resolved.conf.d/swarmlab.conf
     systemctl --no-block try-restart systemd-resolved
 fi
 # The daily jobs would lock the packages and change them, in all machines at once when a rewind moves their clocks.

@@ -5,7 +5,7 @@ import LabHosts
 public struct HostCapacity: Sendable, Equatable {
     public let host: String
     public let students: Int
-    /// What the host lacks for more students, with the amounts.
+    /// The resource that the host lacks for more students, with its amounts.
     public let limit: String
 
     /// `make bench-class` measures these values.

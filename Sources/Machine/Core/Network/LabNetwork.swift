@@ -249,6 +249,9 @@ extension LabNetwork {
     ///
     /// Each address belongs to a MAC address from the beginning. After a change of these entries, libvirt replaces all firewall rules of
     /// the network, which takes half a second and interrupts connections.
+    ///
+    /// dnsmasq answers names without a dot itself. It would otherwise ask the host's name server for the IPv6 address of each machine,
+    /// and where that server is out of reach, each lookup would take seconds.
     static func xml(name: String, subnet: MachineSubnet) -> String {
         let hosts = subnet.preparedAddresses.map { "<host mac='\($0.machineMAC)' ip='\($0)'/>" }
         return """
@@ -256,6 +259,7 @@ extension LabNetwork {
               <name>\(XMLText.escape(name))</name>
               <forward mode='nat'/>
               <bridge stp='off' delay='0'/>
+              <dns forwardPlainNames='no'/>
               <ip address='\(subnet.gateway)' netmask='\(subnet.block.netmask)'>
                 <dhcp>
                   <range start='\(IPv4Address(subnet.machineRange.lowerBound))' end='\(IPv4Address(subnet.machineRange.upperBound))'/>

@@ -1,7 +1,4 @@
-import Basics
 import DockerAPI
-import LabFile
-import MachineHost
 import Processes
 
 /// Finds the tasks that the swarm has stopped for a failed health check, but reports as complete.
@@ -9,22 +6,25 @@ import Processes
 /// Docker names that cause only after an exit status other than 0. A server that ends properly at SIGTERM, such as nginx, therefore looks
 /// like a job that has finished, and only its node knows better.
 struct HealthStops: Sendable {
-    private let lab: Workspace
     /// By the ID of each complete task whose node has answered, true if it was unhealthy.
     private var wasUnhealthy: [String: Bool] = [:]
-
-    init(_ lab: Workspace) { self.lab = lab }
+    /// By the ID of each other complete task, the machine that owes the answer.
+    private var silentMachines: [String: String] = [:]
 
     /// Returns the sample with such tasks as failed ones.
-    mutating func marking(_ sample: SwarmSample, machines: [FleetMachine]) async -> SwarmSample {
-        let unknown = sample.tasks.filter { $0.status.state == "complete" && wasUnhealthy[$0.id] == nil }
-        let answers = await mapConcurrently(sample.nodes.filter(\.isReady)) { [self] node -> [String: Bool] in
-            let machine = machines.first { $0.address == node.status.address }
-            guard let machine, machine.state == .running else { return [:] }
-            return await examine(unknown.filter { $0.nodeID == node.id }, on: machine.name)
+    mutating func marking(_ sample: SwarmSample, asking inquiry: ContainerInquiry) async -> SwarmSample {
+        let unknown = sample.tasks.filter {
+            $0.status.state == "complete" && $0.status.container?.id != nil && wasUnhealthy[$0.id] == nil
         }
-        for answer in answers {
-            wasUnhealthy.merge(answer) { $1 }
+        let script = ShellScript(PackageResources.container_health_sh)
+        let answers = await inquiry.answers(of: script, about: unknown, within: .seconds(15))
+        silentMachines = [:]
+        for task in unknown {
+            if let answer = answers[task.id] {
+                wasUnhealthy[task.id] = answer == "unhealthy"
+            } else {
+                silentMachines[task.id] = inquiry.machine(of: task)?.name
+            }
         }
         var tasks = sample.tasks
         for index in tasks.indices where wasUnhealthy[tasks[index].id] == true {
@@ -34,15 +34,16 @@ struct HealthStops: Sendable {
         return SwarmSample(nodes: sample.nodes, services: sample.services, tasks: tasks)
     }
 
-    /// Returns nothing if the machine does not answer, so that the next sample asks again.
-    private func examine(_ tasks: [SwarmTask], on machine: String) async -> [String: Bool] {
-        let containers = tasks.compactMap(\.status.container?.id)
-        guard !containers.isEmpty else { return [:] }
-        let script = ShellScript(PackageResources.unhealthy_containers_sh).text(with: containers)
-        let result = try? await lab.fleet.run(script, on: machine, input: nil, timeout: .seconds(15), output: { _, _ in })
-        guard let unhealthy = result?.text.nonEmptyLines else { return [:] }
-        return tasks.reduce(into: [:]) { answers, task in
-            answers[task.id] = unhealthy.contains { $0 == task.status.container?.id }
+    /// Returns a status in which no service is complete because of a task that its node has not vouched for.
+    func doubting(_ status: StackStatus) -> StackStatus {
+        var status = status
+        for (index, service) in status.services.enumerated() where service.isComplete {
+            guard let machine = service.finishedTasks.compactMap({ silentMachines[$0] }).first else { continue }
+            status.services[index].hasFinished = false
+            status.services[index].reason =
+                "its task has ended, but the engine of \(machine) does not say whether its health check had failed: "
+                + "try docker ps on that machine"
         }
+        return status
     }
 }

@@ -28,6 +28,8 @@ public struct ServiceWait {
 
     /// The label with the name of the stack.
     static let stackLabel = "com.docker.stack.namespace"
+    /// The age below which a task is not worth a login to ask for it.
+    private static let leastAge: TimeInterval = 10
 
     /// - Parameter timeout: for the tasks to start. Tasks that run then get the time to prove that they stay.
     public init(_ lab: Workspace, for selection: Selection, timeout: Duration) {
@@ -38,19 +40,20 @@ public struct ServiceWait {
     /// - Throws: ``LabError`` if no manager answers in the end.
     public mutating func run() async throws -> StackStatus {
         var (failedChecks, shown) = (0, "")
-        var healthStops = HealthStops(lab)
+        var healthStops = HealthStops()
         while true {
             if let reported = try await sample() {
                 let machines = try await lab.machines()
-                let sample = await healthStops.marking(reported, machines: machines)
-                let status = judge(sample, machines: machines)
+                let inquiry = ContainerInquiry(lab: lab, nodes: reported.nodes, machines: machines)
+                let sample = await healthStops.marking(reported, asking: inquiry)
+                let status = healthStops.doubting(judge(sample, machines: machines))
                 // The swarm needs a moment to create and to replace tasks.
                 failedChecks = isHopeless(status) ? failedChecks + 1 : 0
                 let mayProve = status.services.allSatisfy { $0.isComplete || $0.isOnProbation }
                 if status.isComplete || failedChecks == 6 || .now >= deadline && !mayProve {
-                    return try await explained(try await withBuildsChecked(status, sample), sample)
+                    return try await explained(try await withBuildsChecked(status, sample, asking: inquiry), sample)
                 }
-                if countsEarlierTime, mayProve { try await addEarlierTime(sample) }
+                if countsEarlierTime, mayProve { await addEarlierTime(sample, asking: inquiry) }
                 let progress = status.services.map { "\($0.name) \($0.running)/\($0.wanted)" }.joined(separator: ", ")
                 if progress != shown { lab.events(.note("Services: \(progress)")) }
                 shown = progress
@@ -60,10 +63,16 @@ public struct ServiceWait {
     }
 
     /// Moves the starts of old tasks back, once. The next sample decides, so that the swarm can react to a change just before the wait.
-    private mutating func addEarlierTime(_ sample: SwarmSample) async throws {
+    ///
+    /// A manager's timestamps cannot tell their ages: it learns late that a container has ended, and rewinds and faults move the clocks.
+    private mutating func addEarlierTime(_ sample: SwarmSample, asking inquiry: ContainerInquiry) async {
         countsEarlierTime = false
-        let ages = await TaskAges(lab: lab)(sample.tasks, nodes: sample.nodes, machines: try await lab.machines())
-        for (task, age) in ages { starts[task] = .now - age }
+        let limit = Int64((Date().timeIntervalSince1970 - Self.leastAge) * 1e9)
+        let old = sample.tasks.filter { $0.status.state == "running" && $0.status.timestamp?.nanoseconds ?? .max < limit }
+        let ages = await inquiry.answers(of: ShellScript(PackageResources.container_ages_sh), about: old, within: .seconds(4))
+        for (task, seconds) in ages.compactMapValues({ UInt32($0) }) {
+            starts[task] = .now - .seconds(seconds)
+        }
     }
 
     /// Returns nil if no manager answers, and there is time to try again.
@@ -118,20 +127,20 @@ public struct ServiceWait {
     }
 
     /// Asks each node for the image of each task whose name was loaded. Nodes prefer a published image of the same name.
-    private func withBuildsChecked(_ status: StackStatus, _ sample: SwarmSample) async throws -> StackStatus {
+    private func withBuildsChecked(
+        _ status: StackStatus, _ sample: SwarmSample, asking inquiry: ContainerInquiry
+    ) async throws -> StackStatus {
         var status = status
-        let machines = try await lab.machines()
         for (index, judged) in status.services.enumerated() where judged.isComplete {
             guard let service = sample.services.first(where: { $0.spec.name == judged.name }),
                 let name = service.spec.taskTemplate.container?.image?.prefix(while: { $0 != "@" }),
                 let build = lab.store.images(of: lab.name).image(named: String(name))
             else { continue }
             let tasks = sample.tasks.filter { $0.serviceID == service.id && $0.isWanted && $0.status.state == "running" }
-            for node in sample.nodes where node.isReady {
-                let containers = tasks.filter { $0.nodeID == node.id }.compactMap(\.status.container?.id)
+            let byMachine = Dictionary(grouping: tasks) { inquiry.machine(of: $0)?.name }
+            for machine in inquiry.machines.map(\.name) {
+                let containers = byMachine[machine, default: []].compactMap(\.status.container?.id)
                 guard !containers.isEmpty else { continue }
-                let machine = machines.first { $0.address == node.status.address }?.name ?? node.hostname
-                guard machines.contains(where: { $0.name == machine }) else { continue }
                 let images = try await text(
                     of: "docker inspect --format '{{.Image}}' -- \(ShellWord.quote(all: containers))", on: machine)
                 guard images.count != containers.count || !images.allSatisfy(build.hasID) else { continue }

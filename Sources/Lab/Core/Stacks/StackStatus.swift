@@ -20,6 +20,8 @@ public struct StackStatus: Sendable, Equatable {
         var isOnProbation = false
         /// True if all tasks have ended as they should.
         public var hasFinished = false
+        /// The IDs of the tasks that count because they have ended as they should.
+        var finishedTasks: [String] = []
         /// The ID of the last task that has failed.
         public var failedTask: String?
         /// The last lines that this task has printed.
@@ -124,6 +126,7 @@ private struct ServiceTasks {
         let (running, finished) = (running, finished)
         var status = StackStatus.Service(
             name: service.spec.name ?? "", running: running.count + finished.count, wanted: expected ?? replicas ?? max(nodes, 1))
+        status.finishedTasks = finished.map(\.id)
         for port in service.endpoint?.ports ?? [] {
             guard let number = port.published.map(Int.init) else { continue }
             if !status.ports.contains(number) {

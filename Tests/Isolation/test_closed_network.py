@@ -54,6 +54,13 @@ def test_the_host_is_also_closed_at_its_address_in_the_network_of_the_lab(produc
     assert production.take() == {f"host:{CACHE}"}
 
 
+def test_names_without_a_dot_stay_in_an_open_lab(production: Production) -> None:
+    sh("lab up --allow all cluster.yaml")
+    on("manager-1", "getent ahosts mail.office.example && ! getent ahosts worker-9")
+    assert "mail.office.example" in production.questions
+    assert "worker-9" not in production.questions
+
+
 def test_survival_trials_reach_nothing_after_a_reboot(production: Production) -> None:
     report = json.loads(sh("lab try --survive --only reboot --no-advice --swarms 1 --format json compose.yaml 2>errors || cat errors"))
     assert [trial["verdict"] for trial in report["trials"]] == ["survived"]

@@ -4,7 +4,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
-from harness import dropping, on, sh
+from harness import dropping, eventually, on, sh
 from publisher import IMAGES, NAMES
 
 
@@ -67,3 +67,16 @@ def test_a_lab_runs_once_for_each_system() -> None:
     assert suites == [("each (ubuntu-24.04)", "0"), ("each (debian-12)", "1")]
     assert sh("cat out/debian-12/*/swarm.txt") == "The lab has no swarm."
     assert "sudo" in sh("cat out/debian-12/*/a.log")
+
+
+def test_a_name_does_not_lead_around_a_fault_on_a_stored_machine_with_llmnr() -> None:
+    Path("lab.yaml").write_text("{name: former, defaults: {system: debian-13}, machines: {a: , b: }}")
+    sh("lab up lab.yaml", timeout=2000)
+    for name in "ab":
+        on(name, "sudo sed -i /LLMNR/d /etc/systemd/resolved.conf.d/swarmlab.conf && sudo systemctl restart systemd-resolved")
+    eventually(lambda: "fe80:" in on("a", "getent ahosts b"), 120)
+    sh("lab fault former cut b")
+    assert "fe80:" not in on("a", "getent ahosts b")
+    assert "timed out" in on("a", "ssh -o ConnectTimeout=10 b true 2>&1 || :")
+    sh("lab heal former")
+    assert on("a", "ssh b hostname") == "b"

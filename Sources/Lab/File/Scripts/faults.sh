@@ -120,8 +120,17 @@ verify() { # active | ended
     [[ -z $undone ]] || fail "${undone//$'\n'/; }"
 }
 
+# With LLMNR, which first-boot.sh has not always turned off, names lead to link-local IPv6 addresses, and no fault affects those.
+stop_llmnr() {
+    [[ -d /run/systemd/resolve && $(resolvectl llmnr 2>/dev/null) =~ Global:\ (yes|resolve) ]] || return 0
+    mkdir -p /run/systemd/resolved.conf.d
+    printf '[Resolve]\nLLMNR=no\n' >/run/systemd/resolved.conf.d/zz-lab-faults.conf
+    systemctl try-restart systemd-resolved
+}
+
 begin() {
     local now row end=0
+    ! is_cloud_image || stop_llmnr
     mv $FOLDER/new $FOLDER/program
     systemctl stop 'lab-faults-*.timer' 2>/dev/null || :
     read -r now _ </proc/uptime

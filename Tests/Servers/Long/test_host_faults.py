@@ -32,9 +32,15 @@ def swarm_with_a_task(orchestrator: str) -> str:
     """Returns the ID of a task on the worker, which could also run on the manager."""
     Path("lab.yaml").write_text(f"{{name: held, orchestrator: {orchestrator}, standIns: true, managers: 1, workers: 1}}")
     sh("lab up", timeout=1500)
-    on("manager-1", "docker node update --availability pause manager-1; docker service create --quiet --name web whoami")
-    on("manager-1", "docker node update --availability active manager-1")
+    set_availability("pause")
+    on("manager-1", "docker service create --quiet --name web whoami")
+    set_availability("active")
     return task()
+
+
+def set_availability(availability: str) -> None:
+    """Docker refuses the update as "out of sequence" if the node has reported a change since the client read it."""
+    eventually(lambda: on("manager-1", f"docker node update --availability {availability} manager-1 || :") == "manager-1", 120)
 
 
 def task() -> str:

@@ -55,7 +55,7 @@ def fake(monkeypatch: pytest.MonkeyPatch) -> type[FakeSwarm]:
 
 
 def use(spares: int, tests: int) -> list[str]:
-    """Returns the numbers of the swarms that successive tests get."""
+    """Returns the numbers of the swarms that successive tests get. Swarms that are created at once get theirs in any order."""
     swarms = pool.Pool(Path("cluster.yaml"), spares, resets=True)
     numbers = []
     for _ in range(tests):
@@ -67,7 +67,7 @@ def use(spares: int, tests: int) -> list[str]:
 
 
 def test_two_virtual_swarms_take_turns(fake: type[FakeSwarm]) -> None:
-    assert use(spares=1, tests=5) == ["1", "2", "1", "2", "1"]
+    assert use(spares=1, tests=5) in (["1", "2", "1", "2", "1"], ["2", "1", "2", "1", "2"])
     assert sorted(entry for entry in fake.log if "reset" not in entry) == ["create 1", "create 2", "remove 1", "remove 2"]
 
 
@@ -77,14 +77,14 @@ def test_without_a_spare_one_swarm_is_enough(fake: type[FakeSwarm]) -> None:
 
 def test_each_test_gets_new_light_machines(fake: type[FakeSwarm]) -> None:
     fake.is_light = True
-    assert use(spares=1, tests=3) == ["1", "2", "3"]
+    assert len(set(use(spares=1, tests=3))) == 3
     assert {entry.split()[1] for entry in fake.log if "create" in entry} == {entry.split()[1] for entry in fake.log if "remove" in entry}
     assert "3" not in fake.saved
 
 
 def test_a_swarm_that_cannot_be_reset_is_replaced(fake: type[FakeSwarm]) -> None:
     fake.fails_to_reset = True
-    assert use(spares=1, tests=3)[2] == "3"
+    assert use(spares=1, tests=3)[2] in ("3", "4")
 
 
 def test_the_next_run_has_the_same_instances(fake: type[FakeSwarm]) -> None:

@@ -35,7 +35,8 @@ struct ContainerInquiry: Sendable {
         let byContainer = Dictionary(grouping: tasks, by: \.status.container?.id)
         let containers = byContainer.keys.compactMap(\.self).sorted()
         guard !containers.isEmpty else { return [:] }
-        let result = try? await lab.fleet.run(script.text(with: containers), on: machine, input: nil, timeout: timeout) { _, _ in }
+        let command = script.text(with: containers)
+        let result = try? await lab.fleet.run(command, on: machine, input: nil, timeout: timeout) { _, _ in }
         var answers: [String: String] = [:]
         for line in result?.text.nonEmptyLines ?? [] {
             let words = line.split(separator: " ").map(String.init)

@@ -74,9 +74,9 @@ def test_a_name_does_not_lead_around_a_fault_on_a_stored_machine_with_llmnr() ->
     sh("lab up lab.yaml", timeout=2000)
     for name in "ab":
         on(name, "sudo sed -i /LLMNR/d /etc/systemd/resolved.conf.d/swarmlab.conf && sudo systemctl restart systemd-resolved")
-    eventually(lambda: "fe80:" in on("a", "getent ahosts b"), 120)
+    eventually(lambda: "fe80:" in on("a", "getent ahostsv6 b || :"), 120)
     sh("lab fault former cut b")
-    assert "fe80:" not in on("a", "getent ahosts b")
+    assert "fe80:" not in on("a", "getent ahostsv6 b || :")
     assert "timed out" in on("a", "ssh -o ConnectTimeout=10 b true 2>&1 || :")
     sh("lab heal former")
     assert on("a", "ssh b hostname") == "b"

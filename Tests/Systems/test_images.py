@@ -58,7 +58,6 @@ def test_an_address_a_file_and_a_raw_disk_are_taken_and_the_users_files_stay() -
         (":", f"--system {URL}/ubuntu.qcow2#sha256={'0' * 64}", f"not {'0' * 64}, and was deleted"),
         (":", f"--system {URL}/missing#sha256={'0' * 64}", "404"),
         (":", f"--system {URL}/ubuntu.qcow2", "so that the download can be checked"),
-        (":", "--system debian-13", "SHA512SUMS: curl"),
         ("touch image", "--light", "create it without --light"),
         ("touch image", "--orchestrator swarmd", "use the orchestrator engine"),
         ("touch image", "--engine-version 28", "leave the version out"),
@@ -71,6 +70,11 @@ def test_an_address_a_file_and_a_raw_disk_are_taken_and_the_users_files_stay() -
 def test_what_cannot_boot_is_refused_with_its_reason(preparation: str, options: str, message: str) -> None:
     sh(preparation)
     assert message in sh(f"machine create --system image {options} n1", fails=True)
+    assert sh("ls -A $MACHINE_STORAGE_PATH/machines cache/systems 2>/dev/null | grep -E 'n1|qcow2|download|checking' || :") == ""
+
+
+def test_missing_checksums_are_named() -> None:
+    assert "SHA512SUMS: curl" in sh(f"SWARMLAB_SYSTEM_MIRROR={URL}/missing machine create --system debian-13 n1", fails=True)
     assert sh("ls -A $MACHINE_STORAGE_PATH/machines cache/systems 2>/dev/null | grep -E 'n1|qcow2|download|checking' || :") == ""
 
 

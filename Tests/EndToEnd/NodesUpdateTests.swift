@@ -108,7 +108,8 @@ struct NodesUpdateTests {
             return try await cluster[3].sh("docker info -f '{{.Swarm.ControlAvailable}}'") == "false"
         }
         #expect(try await manager.sh("docker node update --role manager node-3") == "node-3")
-        try await eventually("node-3 is a manager again", within: .seconds(orchestrator == .swarmd ? 20 : 60)) {
+        // With swarmd, the promotion may have to wait for the new keys of the store, for which each member restarts twice.
+        try await eventually("node-3 is a manager again") {
             try await cluster.nodes().last == "node-3 Ready Active Reachable"
         }
         // The leader can be demoted, too.

@@ -120,7 +120,7 @@ verify() { # active | ended
     [[ -z $undone ]] || fail "${undone//$'\n'/; }"
 }
 
-# With LLMNR, which first-boot.sh has not always turned off, names lead to link-local IPv6 addresses, and no fault affects those.
+# With LLMNR, which a stored machine may have on, names lead to link-local IPv6 addresses, and no fault affects those.
 stop_llmnr() {
     [[ -d /run/systemd/resolve && $(resolvectl llmnr 2>/dev/null) =~ Global:\ (yes|resolve) ]] || return 0
     mkdir -p /run/systemd/resolved.conf.d

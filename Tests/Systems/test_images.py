@@ -43,6 +43,11 @@ def test_an_address_a_file_and_a_raw_disk_are_taken_and_the_users_files_stay() -
     assert sh("ls cache/systems") == ""
 
 
+def remains() -> str:
+    """Returns the files that a refused creation of n1 has left."""
+    return sh("ls -A $MACHINE_STORAGE_PATH/machines cache/systems 2>/dev/null | grep -E 'n1|qcow2|download|checking' || :")
+
+
 @pytest.mark.parametrize(
     ("preparation", "options", "message"),
     [
@@ -70,12 +75,12 @@ def test_an_address_a_file_and_a_raw_disk_are_taken_and_the_users_files_stay() -
 def test_what_cannot_boot_is_refused_with_its_reason(preparation: str, options: str, message: str) -> None:
     sh(preparation)
     assert message in sh(f"machine create --system image {options} n1", fails=True)
-    assert sh("ls -A $MACHINE_STORAGE_PATH/machines cache/systems 2>/dev/null | grep -E 'n1|qcow2|download|checking' || :") == ""
+    assert remains() == ""
 
 
 def test_missing_checksums_are_named() -> None:
     assert "SHA512SUMS: curl" in sh(f"SWARMLAB_SYSTEM_MIRROR={URL}/missing machine create --system debian-13 n1", fails=True)
-    assert sh("ls -A $MACHINE_STORAGE_PATH/machines cache/systems 2>/dev/null | grep -E 'n1|qcow2|download|checking' || :") == ""
+    assert remains() == ""
 
 
 def test_a_digest_must_match_as_a_whole_although_the_image_is_in_the_cache() -> None:

@@ -116,6 +116,15 @@ struct ContainerDriver: DomainDriver {
         return lines.isEmpty ? nil : lines.suffix(20).joined(separator: "\n")
     }
 
+    /// The command that shows the end of libvirt's log of the container.
+    var logCommand: String { "sudo tail /var/log/libvirt/lxc/\(domainName).log" }
+
+    /// Returns true if the container is off, although its start has reported no error.
+    func hasEndedSilently() async -> Bool {
+        guard (try? await state()) == .stopped else { return false }
+        return await consoleTail() == nil
+    }
+
     func shell() async throws -> any GuestShell { SSHShell(client: client) }
 
     func resize(memoryMiB: Int?, cpus: Int?) async throws -> DriverConfiguration? {
@@ -184,8 +193,7 @@ struct ContainerDriver: DomainDriver {
         {
             // libvirt quotes the beginning of its log, which is this program's script, not the reason.
             throw MachineError.failed(
-                "libvirt could not start the container of \"\(name)\". Its log has the reason: "
-                    + "sudo tail /var/log/libvirt/lxc/\(domainName).log")
+                "libvirt could not start the container of \"\(name)\". Its log has the reason: \(logCommand)")
         }
         try await raiseMTUs(of: domain)
     }

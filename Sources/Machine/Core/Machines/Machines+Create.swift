@@ -346,7 +346,17 @@ extension Machines {
         log("Waiting for machine to be running, this may take a few minutes...")
         try await Self.explaining("Error running provisioning") {
             log("Waiting for SSH to be available...")
-            try await provisioner.waitForSSH()
+            do {
+                try await provisioner.waitForSSH()
+            } catch {
+                guard await driver.hasEndedSilently() else { throw error }
+                let advice = "libvirt's log may have the reason: \(driver.logCommand)"
+                log(LogLine.warning("\"\(request.name)\" has stopped without a message, and is created once more. \(advice)"))
+                // An interrupted first start may have used up the copy of the layer.
+                try await driver.removeFiles()
+                try await driver.create(identity, swarmd: swarmd, layer: layer, work: folder, log: driverLog)
+                try await provisioner.waitForSSH()
+            }
             if request.checksNetwork { try await provisioner.checkNetwork() }
             log("Checking connection to Docker...")
             try await provisioner.waitForEngine()

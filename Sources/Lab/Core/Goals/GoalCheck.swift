@@ -26,7 +26,7 @@ struct GoalCheck {
             switch goal.subject {
             case .service(let service):
                 let pending = [LessonMessage.starting(service.name), LessonMessage.updating(service.name, isPaused: false)]
-                return try await difference(from: service).map { .init(message: $0, isPending: pending.contains($0)) }
+                return try await difference(from: service, machines).map { .init(message: $0, isPending: pending.contains($0)) }
             case .node(let node): return try await difference(from: node, machines).map { .init(message: $0) }
             }
         } catch {
@@ -102,7 +102,7 @@ struct GoalCheck {
 
     // MARK: Services
 
-    private func difference(from wanted: SwarmGoal.Service) async throws -> LocalizedText? {
+    private func difference(from wanted: SwarmGoal.Service, _ machines: [FleetMachine]) async throws -> LocalizedText? {
         let services = try await ask(goal.manager) { try await $0.services() }
         guard let service = services.first(where: { $0.spec.name == wanted.name }) else {
             // Other exercises ask for services with similar names.
@@ -119,9 +119,24 @@ struct GoalCheck {
         guard !wanted.isSpecOnly else { return nil }
         let tasks = try await ask(goal.manager) { try await $0.tasks() }
         if let message = Self.difference(of: tasks, of: service, from: wanted) { return message }
-        guard let machines = wanted.nodes else { return nil }
+        if let message = try await healthStop(among: tasks, of: service, wanted, machines) { return message }
+        guard let names = wanted.nodes else { return nil }
         let used = Self.machines(of: service, tasks, try await ask(goal.manager) { try await $0.nodes() })
-        return used == Set(machines) ? nil : LessonMessage.nodes(of: wanted.name, used.sorted(), not: machines.sorted())
+        return used == Set(names) ? nil : LessonMessage.nodes(of: wanted.name, used.sorted(), not: names.sorted())
+    }
+
+    /// Compares the tasks again after their nodes have told which of the finished ones a health check had stopped.
+    private func healthStop(
+        among tasks: [SwarmTask], of service: SwarmService, _ wanted: SwarmGoal.Service, _ machines: [FleetMachine]
+    ) async throws -> LocalizedText? {
+        let judged = StackStatus(services: [service], tasks: tasks) { _ in nil }
+        guard let status = judged.services.first, !status.finishedTasks.isEmpty else { return nil }
+        let nodes = try await ask(goal.manager) { try await $0.nodes() }
+        let reported = SwarmSample(nodes: nodes, services: [service], tasks: tasks.filter { $0.serviceID == service.id })
+        var stops = HealthStops()
+        let sample = await stops.marking(reported, asking: ContainerInquiry(lab: lab, nodes: nodes, machines: machines))
+        if let machine = stops.silentMachine(of: status) { return LessonMessage.silent(machine) }
+        return Self.difference(of: sample.tasks, of: service, from: wanted)
     }
 
     /// Returns the machines on which a service runs, or on which a job has completed.

@@ -34,11 +34,16 @@ struct HealthStops: Sendable {
         return SwarmSample(nodes: sample.nodes, services: sample.services, tasks: tasks)
     }
 
+    /// Returns a machine that has not answered for one of a service's finished tasks.
+    func silentMachine(of service: StackStatus.Service) -> String? {
+        service.finishedTasks.compactMap { silentMachines[$0] }.first
+    }
+
     /// Returns a status in which no service is complete because of a task that its node has not vouched for.
     func doubting(_ status: StackStatus) -> StackStatus {
         var status = status
         for (index, service) in status.services.enumerated() where service.isComplete {
-            guard let machine = service.finishedTasks.compactMap({ silentMachines[$0] }).first else { continue }
+            guard let machine = silentMachine(of: service) else { continue }
             status.services[index].hasFinished = false
             status.services[index].reason =
                 "its task has ended, but the engine of \(machine) does not say whether its health check had failed: "

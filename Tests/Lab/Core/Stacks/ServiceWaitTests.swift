@@ -67,6 +67,17 @@ import Testing
         #expect(reason.map { service.reason?.contains($0) == true } ?? service.isComplete)
     }
 
+    @Test(arguments: [("c1 fine\n", nil), ("c1 unhealthy\n", "unhealthy container"), ("", "`manager-1`")])
+    func aLessonAlsoAsksTheNodeOfAFinishedTask(answer: String, reason: String?) async throws {
+        let fixture = fixture(answering: answer)
+        defer { fixture.end() }
+        _ = try await lab(in: fixture, state: "complete", template: #"{"RestartPolicy": {"Condition": "on-failure"}}"#)
+        let lesson = try fixture.workspace(Self.labFile + "\nsteps: [{text: x, check: {service: web}}]")
+        let goal = try #require(lesson.topology.steps[0].exercise?.checks[0].goal)
+        let message = try await GoalCheck(lab: lesson, goal: goal).difference()?.message["en"]
+        #expect(reason.map { message?.contains($0) == true } ?? (message == nil), "\(message ?? "reached")")
+    }
+
     /// The host name of a node may be that of another machine, and its address may be one that `lab` has not given out.
     @Test(arguments: [("192.168.99.10", "b", "a"), ("10.10.0.10", "b", "a"), ("172.16.0.1", "b", "b"), ("172.16.0.1", "c", nil)])
     func aNodeIsFoundByEachAddressAndThenByItsName(address: String, hostname: String, machine: String?) async throws {

@@ -62,3 +62,15 @@ def test_the_engine_starts_with_the_unit_and_the_data_root_of_dockers_manual() -
         assert on("n1", "docker info --format '{{.DockerRootDir}}'; docker run --rm -v kept:/v busybox ls /v") == "/data/docker\nfile"
         eventually(lambda: on("n1", "docker service ls --format '{{.Replicas}}' || :") == "1/1", 120)
         sh("machine restart n1")
+
+
+def test_machines_with_one_name_have_control_groups_of_their_own() -> None:
+    other = "MACHINE_STORAGE_PATH=$MACHINE_STORAGE_PATH/instances/other machine"
+    sh(f"machine create twin; {other} create twin")
+    try:
+        on("twin", "sudo systemd-run --quiet --unit=mine sleep 999")
+        find = "ssh twin find /sys/fs/cgroup -name mine.service"
+        assert sh(f"machine {find}") != ""
+        assert sh(f"{other} {find}") == ""
+    finally:
+        sh(f"{other} rm -y twin")

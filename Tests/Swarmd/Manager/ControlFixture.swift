@@ -13,12 +13,13 @@ struct ControlFixture: Sendable {
     /// A store membership that does nothing.
     struct NoMembers: StoreMembers {
         var isFull = false
+        var voting: Set<UInt64> = []
         func hasSpace() async -> Bool { !isFull }
         func add(peerURL: String, node: String) async throws -> (id: UInt64, all: [UInt64: String]) { (1, [1: peerURL]) }
         func confirm(_ id: UInt64) async throws -> Bool { true }
         func remove(_ id: UInt64) async throws {}
         func move(_ id: UInt64, to peerURL: (String?) -> String) async throws {}
-        func voters() async throws -> Set<UInt64> { [] }
+        func voters() async throws -> Set<UInt64> { voting }
         func transferLeadership(to id: UInt64) async throws {}
     }
 

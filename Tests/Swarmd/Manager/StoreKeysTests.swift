@@ -82,6 +82,17 @@ import Testing
         #expect(try await !swarm.isReplacingKeys)
     }
 
+    /// Its manager does not serve yet, so the node reports it as unreachable. The replacement would go on without it.
+    @Test(arguments: [(NodeState.ready, false), (.unknown, false), (.down, true)])
+    func `keys are not replaced while a new member catches up`(state: NodeState, isReplaced: Bool) async throws {
+        let (swarm, former) = try await Self.afterDemotion()
+        try await swarm.promote("worker")
+        try await swarm.admit("worker", as: .unreachable, state: state)
+        try await swarm.lead()
+        try await swarm.follow("a")
+        #expect((swarm.keys["a"]?.peer.authority != former.peer.authority) == isReplaced)
+    }
+
     /// Something else may use its port, for example.
     @Test func `a manager that cannot join does not hold up the replacement for long`() async throws {
         var random = SeededRandom(seed: 1)
@@ -177,8 +188,9 @@ private final class KeySwarm {
         let objects = objects(of: leader)
         let view = ClusterView(objects.store, logger: logger)
         let now: @Sendable () -> Timestamp = { Self.now + delay }
+        let voters = try await state(at: leader).managers.filter { keys[$0.id] != nil }.compactMap(\.manager?.member)
         let loops = LeaderLoops(
-            nodeID: leader, fence: fence, objects: objects, members: ControlFixture.NoMembers(), view: view,
+            nodeID: leader, fence: fence, objects: objects, members: ControlFixture.NoMembers(voting: Set(voters)), view: view,
             sessions: Sessions(known: [], timeouts: .standard) { ContinuousClock.now },
             orchestration: OrchestrationLoop(fence: fence, store: objects.store, view: view, now: now, logger: logger),
             dataKeys: rings[leader] ?? DataKeyRing(DataKeys(DataKey())), now: now, logger: logger)
@@ -227,6 +239,14 @@ private final class KeySwarm {
         try await change(name) { node in
             (node.role, node.spec.role, node.state) = (.manager, "manager", .ready)
             node.touch(Self.now)
+        }
+    }
+
+    /// Gives a promoted node a member without a vote, and what its last report or a change of the leader has left.
+    func admit(_ name: String, as reachability: Reachability, state: NodeState) async throws {
+        try await change(name) { node in
+            node.manager = Node.ManagerPart(address: "10.0.0.9:2377", member: 9, reachability: reachability)
+            node.state = state
         }
     }
 

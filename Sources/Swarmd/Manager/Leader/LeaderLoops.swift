@@ -266,10 +266,7 @@ extension LeaderLoops {
             } else {
                 let former = state.formerKeyHolders
                 let root = cluster.signingRoot.pair.certificate
-                guard !former.isEmpty || keys.root != root, !state.isManagerJoining(at: now()), try await hasOnlyManagers(state)
-                else {
-                    return
-                }
+                guard !former.isEmpty || keys.root != root, try await hasSettledMembers(state) else { return }
                 logger.notice("replacing the keys of the store", metadata: ["former managers": "\(former)"])
                 let authority = try PeerAuthority.create(now: Date(now()))
                 keys = keys.introducing(
@@ -295,10 +292,11 @@ extension LeaderLoops {
         _ = try await objects.attempt(transaction.fenced(by: fence))
     }
 
-    /// Returns true if no former manager has a member in the store, which would receive the new keys.
-    private func hasOnlyManagers(_ state: ClusterState) async throws -> Bool {
+    /// Returns true if no manager is joining, and no former one has a member in the store, which would receive the new keys.
+    private func hasSettledMembers(_ state: ClusterState) async throws -> Bool {
+        let voters = try await members.voters()
         let known = Set(state.managers.compactMap(\.manager?.member))
-        return try await members.voters().isSubset(of: known)
+        return !state.isManagerJoining(at: now(), voters: voters) && voters.isSubset(of: known)
     }
 }
 

@@ -109,10 +109,15 @@ extension ClusterState {
     }
 
     /// Returns true if a manager is about to join the store. A replacement of the keys would disturb that.
-    func isManagerJoining(at time: Timestamp) -> Bool {
-        nodes.values.contains { node in
-            node.value.role == .manager && node.value.state == .ready
-                && (node.value.manager?.reachability ?? .unknown) == .unknown && time < node.value.updatedAt + Self.joinLimit
+    ///
+    /// - Parameter voters: the store's voting members. Reachability alone cannot tell, because each report of the node overwrites it.
+    func isManagerJoining(at time: Timestamp, voters: Set<UInt64>) -> Bool {
+        nodes.values.map(\.value).contains { node in
+            // A change of the leader leaves nodes in the state `unknown` until they connect again.
+            let isPresent = [.ready, .unknown].contains(node.state)
+            guard node.role == .manager, isPresent, time < node.updatedAt + Self.joinLimit else { return false }
+            guard let part = node.manager else { return true }
+            return part.reachability == .unknown || !voters.contains(part.member)
         }
     }
 

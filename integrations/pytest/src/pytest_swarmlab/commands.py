@@ -55,8 +55,10 @@ def capture(command: Sequence[str], title: str, timeout: float, environment: Map
 
 def run(*command: str, timeout: float = 900, variables: Mapping[str, str] | None = None) -> str:
     """Runs a program and returns its standard output."""
+    environment = of_user()
     # Each swarm is an instance of its own, and the variable would hide them from `lab ls`.
-    done = capture(command, shlex.join(command), timeout, {**of_user(), **(variables or {}), "LAB_INSTANCE": ""})
+    environment.update(variables or {}, LAB_INSTANCE="")
+    done = capture(command, shlex.join(command), timeout, environment)
     if done.status != 0:
         raise CommandFailed(f"{shlex.join(command)} ended with {done.status}:\n{done.output[-4000:]}")
     return done.stdout

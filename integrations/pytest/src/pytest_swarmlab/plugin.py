@@ -7,10 +7,12 @@ import os
 import shlex
 import shutil
 import signal
+import sys
 import threading
 import time
 from collections.abc import Generator, Iterator
 from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
 import pytest
@@ -19,9 +21,11 @@ import pytest
 if TYPE_CHECKING:
     from pluggy import Result
 
+    from .isolation import Isolation
     from .pool import Pool
     from .swarm import Swarm
 
+isolation: pytest.StashKey[Isolation] = pytest.StashKey()
 kept = pytest.StashKey["Swarm"]()
 started = pytest.StashKey[float]()
 current = pytest.StashKey["Swarm"]()
@@ -31,7 +35,7 @@ description = pytest.StashKey[dict[str, Any]]()
 MAX_SERVICE_LINES = 100
 
 
-def pytest_addoption(parser: pytest.Parser) -> None:
+def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginManager) -> None:
     group = parser.getgroup("swarmlab", "Docker Swarm (pytest-swarmlab)")
     group.addoption("--swarmlab", metavar="FILE", help="lab file with the machines for the fixture `swarm`")
     group.addoption(
@@ -62,6 +66,56 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         default="report",
         help="after a failed test: report it, or save all machines in a checkpoint, keep the swarm, and print how to return (default: report)",
     )
+    # This is the earliest hook. Plugins that are loaded after this one may use Docker while they are imported.
+    config = pluginmanager.get_plugin("pytestconfig")
+    if isinstance(config, pytest.Config) and any(word.partition("=")[0] == "--swarmlab" for word in unparsed_arguments(config)):
+        isolate(config)
+
+
+def unparsed_arguments(config: pytest.Config) -> list[str]:
+    arguments = [*shlex.split(os.environ.get("PYTEST_ADDOPTS", "")), *map(str, config.invocation_params.args)]
+    # With `pytest.main(plugins=...)`, the configuration file is not read yet.
+    with suppress(ValueError, AttributeError):
+        arguments += config.getini("addopts")
+    return arguments
+
+
+def isolate(config: pytest.Config) -> None:
+    """Cuts Docker clients off from the user's engines. Each later call undoes what plugins and imported modules have set since."""
+    from .isolation import Isolation
+
+    if isolation in config.stash:
+        config.stash[isolation].renew()
+        return
+    config.stash[isolation] = Isolation()
+    # A program that calls `pytest.main` gets its environment back. Otherwise, `atexit` handlers are still part of the test run.
+    if not is_main_program():
+        config.add_cleanup(config.stash[isolation].close)
+
+
+def is_main_program() -> bool:
+    program = Path(sys.argv[0])
+    return program.name in ("pytest", "py.test") or program.match("pytest/__main__.py") or "PYTEST_XDIST_WORKER" in os.environ
+
+
+def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
+    """Runs after plugins such as pytest-env have set their variables, and before pytest imports `conftest.py`."""
+    if early_config.known_args_namespace.swarmlab:
+        isolate(early_config)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_configure(config: pytest.Config) -> None:
+    if config.getoption("--swarmlab"):
+        isolate(config)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, object, None]:
+    """Runs after pytest has imported a test module or a `conftest.py`."""
+    yield
+    if collector.config.getoption("--swarmlab"):
+        isolate(collector.config)
 
 
 def describe(config: pytest.Config) -> dict[str, Any]:
@@ -137,8 +191,21 @@ def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
 
 
 @pytest.fixture(scope=scope)
-def swarm(request: pytest.FixtureRequest, swarmlab_pool: Pool) -> Iterator[Swarm]:
+def swarm(_swarmlab_swarm: Swarm) -> Swarm:
     """A Docker Swarm of real machines."""
+    return _swarmlab_swarm
+
+
+@pytest.fixture(autouse=True)
+def _swarmlab_first(request: pytest.FixtureRequest) -> None:
+    """Sets the swarm up before the test's other function-scoped fixtures, so that they reach it in their setup and teardown."""
+    if "_swarmlab_swarm" in request.fixturenames:
+        request.getfixturevalue("_swarmlab_swarm")
+
+
+@pytest.fixture(scope=scope)
+def _swarmlab_swarm(request: pytest.FixtureRequest, swarmlab_pool: Pool) -> Iterator[Swarm]:
+    """Takes a swarm, and points Docker clients at it. It has a private name because projects override `swarm`."""
     from .commands import CommandFailed
     from .environment import applied
 

@@ -26,6 +26,12 @@ public struct LoadedImages: Sendable {
         return LoadedImage(name: name, digest: "\(digest)", id: id, date: storage.date(of: repository, tag: tag) ?? Date())
     }
 
+    /// Returns the layers and the configuration of a loaded image; nil if its files are damaged.
+    public func content(of image: LoadedImage) -> ImageContent? {
+        guard let digest = ContentDigest(image.id), let data = try? Data(contentsOf: storage.file(of: digest)) else { return nil }
+        return ImageContent(configuration: data)
+    }
+
     /// Forgets a name, if it is known. The files stay, because services may refer to them by their digest.
     public func remove(_ name: String) throws {
         guard image(named: name) != nil, let (repository, tag) = Self.place(of: name) else { return }

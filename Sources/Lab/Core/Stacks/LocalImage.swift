@@ -8,24 +8,24 @@ import Processes
 public enum LocalImage: Sendable {
     case archive(URL)
     /// An image of `docker` or `podman`.
-    case built(String, engine: String, id: String)
+    case built(String, engine: String, content: ImageContent)
 
     /// A text that changes with the content.
     var version: String {
         switch self {
         case .archive(let file): FileDigests.fingerprint(of: file.resolvingSymlinksInPath().path)
-        case .built(_, _, let id): id
+        case .built(_, _, let content): content.digest
         }
     }
 
     /// Returns nil if neither Docker nor Podman has an image of this name.
     init?(built name: String) async {
         for engine in ["docker", "podman"] {
-            var command = ImageEngine().command(
-                engine, ["image", "inspect", "--format", "{{.Id}}", "--", LoadedImage.tagged(name)])
+            var command = ImageEngine().command(engine, ["image", "inspect", "--", LoadedImage.tagged(name)])
             command.timeout = .seconds(30)
             guard let result = try? await command.run(), result.succeeded else { continue }
-            self = .built(name, engine: engine, id: result.text.trimmed)
+            guard let content = ImageContent(inspection: result.standardOutput) else { continue }
+            self = .built(name, engine: engine, content: content)
             return
         }
         return nil
@@ -74,13 +74,12 @@ public enum LocalImage: Sendable {
         }
     }
 
-    /// Returns the loaded image that is this very build; nil if there is none.
+    /// Returns the loaded image with the same content; nil if there is none.
     func unchanged(among images: LoadedImages) -> LoadedImage? {
-        guard case .built(let name, _, let id) = self, let loaded = images.image(named: LoadedImage.tagged(name)) else {
+        guard case .built(let name, _, let content) = self, let loaded = images.image(named: LoadedImage.tagged(name)) else {
             return nil
         }
-        // Podman prints no algorithm.
-        return loaded.hasID(id) || loaded.hasID("sha256:\(id)") ? loaded : nil
+        return images.content(of: loaded) == content ? loaded : nil
     }
 
     /// Calls `body` with an archive of the image.

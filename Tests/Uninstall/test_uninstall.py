@@ -11,6 +11,8 @@ from harness import sh
 IMAGES = Path(os.environ["MACHINE_CACHE_PATH"], "images")
 POOL = Path("/var/lib/libvirt/images/swarmlab")
 LAB = "name: shop\nstandIns: true\nallow: [none]\nmachines: {m1: {role: none}}\n"
+#: The link of `new_home`, which Swarmlab has not created.
+LINK = [".docker", ".docker/machine", ".docker/machine/cache", ".docker/machine/cache/images"]
 
 
 def new_home(folder: Path) -> Path:
@@ -65,10 +67,10 @@ def test_nothing_stays_of_labs_instances_machines_and_the_cache(home: Path) -> N
 
     sh("echo y | machine uninstall")
     assert on_the_host() == []
-    assert files(home) == []
+    assert files(home) == LINK
     assert any(IMAGES.iterdir())
     assert "nothing of yours" in sh("machine uninstall")
-    assert files(home) == []
+    assert files(home) == LINK
 
 
 def test_what_belongs_to_others_stays(home: Path, tmp_path: Path) -> None:
@@ -96,7 +98,7 @@ def test_a_certificate_authority_from_before_the_first_machine_stays(home: Path,
     other = new_home(tmp_path / "other") / ".docker/machine"
     sh(f"machine -s {other} create first && mv {other}/certs {home}/.docker/machine && machine -s {other} uninstall -y")
     sh("machine create n1 && machine uninstall -y")
-    assert sorted(file.name for file in (home / ".docker/machine").iterdir()) == ["certs"]
+    assert sorted(file.name for file in (home / ".docker/machine").iterdir()) == ["cache", "certs"]
 
 
 def test_the_network_of_a_machine_that_stays_remains_closed(home: Path) -> None:
@@ -127,3 +129,46 @@ def test_a_folder_that_is_no_store_keeps_its_files(tmp_path: Path) -> None:
     (tmp_path / "project/labs/shop.json").touch()
     sh("machine -s project uninstall -y")
     assert files(tmp_path / "project") == ["labs", "labs/shop.json"]
+
+
+def test_a_project_that_is_the_store_keeps_its_files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    listing = """
+        certs/site.pem classes/monday/notes.md closed/issue-1/notes.md course.page.html finished-lessons.json hosts/prod/web1/id_rsa
+        hosts.json instances/prod/main.tf labs/mine.yaml labs/mine.json labs/bin/tool loaded/shop/data.csv machines/web/main.tf
+        networks/office/plan.md parked/idea/notes.md parked/todo.md pytest/test_a.py registry/compose.yaml trusted-lessons/a.yaml uploads/a
+        labs/shop.lesson labs/shop.page.html labs/shop.run labs/shop.stages/one.yaml
+        cache/.mine.lock cache/.building-site/a cache/digests/a cache/engines/docker-28.tar cache/images/logo.png cache/kernel.json
+        cache/loaded/a cache/registry/a cache/served/a cache/systems/a.qcow2
+    """
+    names = listing.split()
+    project = tmp_path / "project"
+    for name in names:
+        (project / name).parent.mkdir(parents=True, exist_ok=True)
+        (project / name).write_text("the user's own")
+    before = files(project)
+    monkeypatch.setenv("MACHINE_STORAGE_PATH", str(project))
+    monkeypatch.setenv("MACHINE_CACHE_PATH", str(IMAGES.parent))
+    sh("lab up lab.yaml && lab down shop && lab up --instance prod lab.yaml && lab down --instance prod shop")
+    assert "is not a machine" in sh("machine rm -f web", fails=True)
+    monkeypatch.delenv("MACHINE_CACHE_PATH")
+    sh("machine uninstall -y")
+    assert [name for name in before if name not in files(project)] == []
+    assert all((project / name).read_text() == "the user's own" for name in names)
+    # The CA stays for the machine that the user's `machines/web` might be.
+    assert [name for name in files(project) if name not in before and not name.startswith("certs/")] == []
+
+
+def test_a_new_certificate_authority_does_not_replace_the_certificates_of_a_project(tmp_path: Path) -> None:
+    sh("mkdir -p project/certs; echo mine | tee project/certs/cert.pem project/certs/key.pem; touch -d yesterday project/certs/*")
+    assert "did not create" in sh("machine -s project create --driver none --url tcp://127.0.0.1:9 web1", fails=True)
+    assert sh("cat project/certs/*") == "mine\nmine"
+
+
+def test_make_uninstall_keeps_other_programs_with_the_same_names(tmp_path: Path) -> None:
+    names = ["bin/lab", "bin/machine", "share/bash-completion/completions/docker-machine", "share/swarmlab/labs/mine.yaml"]
+    for name in names:
+        (tmp_path / "prefix" / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / "prefix" / name).write_text("another program's")
+    before = files(tmp_path / "prefix")
+    sh(f"{Path(__file__).parents[2]}/scripts/build/uninstall-files prefix")
+    assert files(tmp_path / "prefix") == before

@@ -1,5 +1,6 @@
 import Basics
 import Foundation
+import LabFile
 import MachineHost
 
 /// The hosts on which labs were created from this computer, in `<store>/hosts.json`.
@@ -37,6 +38,12 @@ public struct LabPlaces: Sendable {
         var places = old
         body(&places)
         guard places != old else { return }
+        if let data = try? Data(contentsOf: file), !data.isEmpty,
+            (try? JSONDecoder().decode([String: String].self, from: data)) == nil
+        {
+            throw LabError(
+                "cannot record the lab's host, because \(file.path) is not Swarmlab's: move it, or choose another store")
+        }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         try encoder.encode(places).write(to: file, options: .atomic)

@@ -33,7 +33,7 @@ struct PageAddress: Sendable, Equatable {
             <a href="\(text)">lab</a>
 
             """
-        try? FileManager.default.removeItem(at: file)
+        unlink(file.path)
         guard FileManager.default.createFile(atPath: file.path, contents: Data(page.utf8), attributes: [.posixPermissions: 0o600])
         else { throw CocoaError(.fileWriteUnknown, userInfo: [NSFilePathErrorKey: file.path]) }
     }

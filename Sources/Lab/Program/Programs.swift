@@ -13,7 +13,8 @@ enum Programs {
         }
         try FileManager.default.createDirectory(at: links, withIntermediateDirectories: true)
         let link = links.appending(path: "docker-machine")
-        try? FileManager.default.removeItem(at: link)
+        // Anything but a link is the user's own program.
+        if (try? FileManager.default.destinationOfSymbolicLink(atPath: link.path)) != nil { unlink(link.path) }
         try FileManager.default.createSymbolicLink(at: link, withDestinationURL: folder.appending(path: "machine"))
         return links
     }

@@ -68,7 +68,8 @@ public struct ImageRegistry: Sendable {
     /// Stops the registry if it is running.
     public func stop() async {
         await process.stop()
-        try? FileManager.default.removeItem(at: folder)
+        for name in MachineStore.registryFiles { unlink(folder.appending(path: name).path) }
+        rmdir(folder.path)
     }
 
     /// The registry's PID; nil if it is not running.

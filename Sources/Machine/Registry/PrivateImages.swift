@@ -30,12 +30,15 @@ public struct PrivateImages: Sendable {
 
     /// Names the machines that get the images. They need not exist yet.
     public func grant(to machines: [String]) throws {
-        try MachineStore.makeFolder(folder)
+        try OwnedFolder.loadedImages(folder).create()
         try Data(machines.joined(separator: "\n").utf8).write(to: list, options: .atomic)
     }
 
     /// Copies the images to a new folder, if there are any. Their files are replaced but never changed, so links suffice.
-    public func save(to copy: URL) async throws { try await Self.link(folder, to: copy) }
+    public func save(to copy: URL) async throws {
+        guard OwnedFolder.loadedImages(folder).isOwned else { return }
+        try await Self.link(folder, to: copy)
+    }
 
     /// Replaces the images by those that ``save(to:)`` has copied.
     public func restore(from copy: URL) async throws {
@@ -50,7 +53,5 @@ public struct PrivateImages: Sendable {
     }
 
     /// Does nothing if there are none.
-    public func remove() throws {
-        if FileManager.default.fileExists(atPath: folder.path) { try FileManager.default.removeItem(at: folder) }
-    }
+    public func remove() throws { try OwnedFolder.loadedImages(folder).remove() }
 }

@@ -86,6 +86,12 @@ import Testing
         #expect(try await files() == ["./out/result:machine"])
     }
 
+    @Test func `the user's own files beside the copies stay`() async throws {
+        try await sh("cd host/uploads; mkdir go; touch -d '2 days ago' go.sum")
+        try await send(as: "other")
+        try await sh("test -f host/uploads/go.sum; test -d host/uploads/go")
+    }
+
     @Test func `a copy of a former release keeps its files`() async throws {
         try await sh("rm -r host/uploads/.sent; echo machine >\(copy)/out/result")
         #expect(try await send() == [])

@@ -36,6 +36,16 @@ extension ClassStore {
         }
     }
 
-    /// Removes everything that is known about the class.
-    public func remove() throws { try FileManager.default.removeItem(at: folder) }
+    /// Removes everything that is known about the class. The folder stays if the user has other files in it.
+    public func remove() throws {
+        for name in ["server.pem", "server-key.pem"] { unlink(certificateFolder.appending(path: name).path) }
+        rmdir(certificateFolder.path)
+        let own = #/(roster|status|instances|record-\d+)\.json|\.roster|\.?check|log|server\.lock|.+\.used/#
+        for name in try FileManager.default.contentsOfDirectory(atPath: folder.path) where name.wholeMatch(of: own) != nil {
+            unlink(folder.appending(path: name).path)
+        }
+        // `class.sh` reports the class as long as this file exists.
+        unlink(folder.appending(path: "guard.lock").path)
+        rmdir(folder.path)
+    }
 }

@@ -5,13 +5,14 @@
 # status  prints the status, if there is one
 # check   takes an ID from the input, which the status has once all exercises are checked again
 # end     removes the roster, so that the server removes the labs
-# find    prints the class's folder while it exists
+# find    prints the class's folder until the server has removed its files
 folder=${MACHINE_STORAGE_PATH:-$HOME/.docker/machine}/classes/$2
 case $1 in
 apply)
     umask 077
     mkdir -p "$folder" && cd "$folder" || exit
     cat >.roster && { cmp -s .roster roster.json || mv .roster roster.json; } || exit
+    : >>guard.lock
     export LAB_HOST=localhost
     unset LAB_INSTANCE
     # The server outlives the connection, and starts again after a crash.
@@ -21,5 +22,5 @@ apply)
 status) cat "$folder/status.json" 2>/dev/null || : ;;
 check) cat >"$folder/.check" && mv "$folder/.check" "$folder/check" ;;
 end) rm -f "$folder/roster.json" ;;
-find) [ ! -e "$folder" ] || echo "$folder" ;;
+find) [ ! -e "$folder/guard.lock" ] || echo "$folder" ;;
 esac

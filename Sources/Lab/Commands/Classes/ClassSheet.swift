@@ -18,7 +18,7 @@ struct ClassSheet {
 
     /// Only the user can read the file.
     private func write(to file: URL) throws -> URL {
-        try? FileManager.default.removeItem(at: file)
+        unlink(file.path)
         guard FileManager.default.createFile(atPath: file.path, contents: Data(html.utf8), attributes: [.posixPermissions: 0o600])
         else { throw LabError("cannot write \(file.path)") }
         return file

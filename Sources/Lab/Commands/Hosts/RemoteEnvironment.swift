@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import LabFile
 import LabHosts
+import MachineHost
 import Processes
 
 /// Lets programs on this computer reach machines of another one: their addresses lead through the connection, and their keys come here.
@@ -75,8 +76,7 @@ struct RemoteEnvironment {
     /// Copies files of a machine from its folder on the host.
     private func copy(_ names: [String], of folder: String) async throws -> URL {
         let copy = keys.appending(path: URL(filePath: folder).lastPathComponent)
-        try FileManager.default.createDirectory(
-            at: copy, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+        try OwnedFolder.remoteKeys(copy).create()
         for name in names {
             let content = try await connection.run("base64 \(ShellWord.quote("\(folder)/\(name)"))")
             guard let data = Data(base64Encoded: content, options: .ignoreUnknownCharacters) else {

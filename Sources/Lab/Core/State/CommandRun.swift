@@ -57,20 +57,20 @@ extension LabStore {
 
     /// Records a run. The caller holds the lab's lock.
     func begin(_ run: CommandRun, of name: String) throws {
-        try MachineStore.makeFolder(runFolder(name))
+        try OwnedFolder.commandRun(runFolder(name)).create()
         try JSONEncoder().encode(run).write(to: runFile(name), options: .atomic)
     }
 
     /// Ends what is left of a command, also that of a killed run, and removes the record. The caller holds the lab's lock.
     func endRun(of name: String) async {
-        guard FileManager.default.fileExists(atPath: runFolder(name).path) else { return }
+        guard OwnedFolder.commandRun(runFolder(name)).isOwned else { return }
         _ = try? await uninterrupted {
             await run(of: name)?.endProcesses()
             try? FileManager.default.removeItem(at: runFile(name))
             // A daemon of the command may still be resetting the lab.
             let lock = try? await LabLock.waiting(limit: .seconds(120), for: { try lockWithinRun(name) })
             defer { lock?.release() }
-            try FileManager.default.removeItem(at: runFolder(name))
+            try OwnedFolder.commandRun(runFolder(name)).remove()
         }
     }
 

@@ -76,10 +76,11 @@ public struct LabStore: Sendable {
         try PrivateImages(store: machines, owner: name).remove()
         try machines.removeUnusedPolicy(of: name)
         let timer = faultTimerFiles(name)
-        for file in [progressFile(name), pageFile(name), faultFile(name), timer.pid, timer.log, stageFolder(name), file(name)]
-        where FileManager.default.fileExists(atPath: file.path) {
+        for file in [progressFile(name), pageFile(name), faultFile(name), timer.pid, timer.log, stageFolder(name)]
+        where OwnedFiles.isLabFile(file) {
             try FileManager.default.removeItem(at: file)
         }
+        if FileManager.default.fileExists(atPath: file(name).path) { try FileManager.default.removeItem(at: file(name)) }
     }
 
     /// Returns the images that were loaded for one lab, and end with it.

@@ -79,6 +79,8 @@ rm -rf "$new" && mkdir -p "$new" "$uploads/$2" && tar -C "$new" -xzf - && carry_
 find . -maxdepth 1 -name '*.sum' -mtime +0 | while read -r sum; do
     copy=$(basename "$sum" .sum)
     cd "$uploads" || exit
+    # Without a record, the file is the user's own.
+    [ -d "$sent/$copy" ] || continue
     grep -rqsF --include='*.json' "$copy" ../labs ../classes ../instances && continue
     rm "$sum" && withdraw "$copy" && rm -rf "${sent:?}/$copy" && find "$uploads/$copy" -type d -empty -delete
 done

@@ -2,6 +2,7 @@ import Basics
 import Foundation
 import MachineHost
 import MachineModel
+import MachineRegistry
 import X509
 
 /// The certificates in the store: a CA and a client certificate for all machines, and a server certificate for each machine.
@@ -41,6 +42,7 @@ public struct CertificateFiles: Sendable {
     func ensure(log: (String) -> Void) async throws {
         let held = try await FileLock.acquire(lock)
         defer { withExtendedLifetime(held) {} }
+        try checkOwnership()
         let isNewAuthority =
             try !isValid(paths.authority) || !FileManager.default.fileExists(atPath: paths.authorityKey.path)
         if isNewAuthority {
@@ -71,6 +73,19 @@ public struct CertificateFiles: Sendable {
                     "The CA is new. Run \"\(Program.name) regenerate-certs\" for the machines that have certificates of the old one: "
                         + machines.sorted().joined(separator: ", "))
             }
+        }
+    }
+
+    /// Throws if a new CA would replace the user's own files, which only have the usual names.
+    private func checkOwnership() throws {
+        guard paths.authority.modificationDate == nil || paths.authorityKey.modificationDate == nil,
+            let firstUse = lock.modificationDate
+        else { return }
+        for file in [paths.authority, paths.authorityKey, paths.client, paths.clientKey] where isOwn(file) {
+            guard let written = file.modificationDate, written < firstUse else { continue }
+            throw MachineError.failed(
+                "cannot create a CA, because it would replace \(file.path), which Swarmlab did not create: "
+                    + "move that file, or choose another store with --storage-path")
         }
     }
 

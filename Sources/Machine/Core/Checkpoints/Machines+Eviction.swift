@@ -34,11 +34,12 @@ extension Machines {
     /// Removes the entries that have expired, and then the least recently used ones until the others fit.
     ///
     /// - Parameters:
-    ///   - limit: the most bytes of all entries.
+    ///   - limit: the most bytes of all entries. 0 turns the cache off for the caller, and removes nothing.
     ///   - needed: the bytes that the caller is going to write.
     /// - Returns: false if the disk has no room for these even then.
     @discardableResult
     public func trimParked(to limit: UInt64, leaving needed: UInt64 = 0) async throws -> Bool {
+        guard limit > 0 else { return false }
         try await evict { $0.note.hasExpired || $0.note.size > limit }
         while true {
             let entries = parked
@@ -62,6 +63,6 @@ extension Machines {
             guard let disk = machine.driver.diskName, FileManager.default.fileExists(atPath: checkpoints.path) else { continue }
             try await libvirtDriver(machine.driver).host.perform { try DiskPool.find($0)?.removeDisk(of: disk) }
         }
-        try FileManager.default.removeItem(at: folder)
+        try OwnedFolder.parkedMachines(folder).remove()
     }
 }

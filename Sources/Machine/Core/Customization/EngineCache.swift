@@ -31,7 +31,7 @@ public struct EngineCache: Sendable {
         if FileManager.default.fileExists(atPath: archive.path) { return archive }
 
         log("\(source.path == nil ? "Downloading" : "Unpacking") Docker \(source), once...")
-        let work = folder.appending(path: ".fetching")
+        let work = folder.appending(path: MachineStore.workPrefix + "fetching")
         try? FileManager.default.removeItem(at: work)
         try MachineStore.makeFolder(work)
         defer { try? FileManager.default.removeItem(at: work) }

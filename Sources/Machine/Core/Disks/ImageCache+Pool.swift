@@ -14,6 +14,10 @@ extension ImageCache {
         guard !entry.isPackaged else {
             throw MachineError.failed("image \(entry.digest) belongs to the package swarmlab-images: remove that package")
         }
+        guard OwnedFiles.isImage(entry.folder) else {
+            throw MachineError.failed(
+                "\(entry.folder.path) has none of the files of an image: delete it yourself if you meant to")
+        }
         if entry.kind == .node {
             try await removeUnpacked(entry.digest)
             let host = LibvirtHost(uri: libvirtURI)
@@ -25,7 +29,7 @@ extension ImageCache {
         }
         try FileManager.default.removeItem(at: entry.folder)
         // The next machine adds the remaining images again.
-        if entry.kind == .containers { try? FileManager.default.removeItem(at: servedFolder) }
+        if entry.kind == .containers { try? OwnedFiles(ofServedImages: servedFolder).remove() }
     }
 
     /// Unpacks the files of a guest image, for containers. Concurrent processes unpack it only once.

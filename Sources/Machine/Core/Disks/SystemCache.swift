@@ -140,7 +140,7 @@ public struct SystemCache: Sendable {
     }
 
     private func add(_ original: URL, as digest: String, _ source: SystemSource, log: Log) async throws {
-        let (work, target) = (folder.appending(path: ".checking"), file(digest, "qcow2"))
+        let (work, target) = (folder.appending(path: MachineStore.workPrefix + "checking"), file(digest, "qcow2"))
         for leftover in [work, target] { try? FileManager.default.removeItem(at: leftover) }
         try MachineStore.makeFolder(work)
         defer { try? FileManager.default.removeItem(at: work) }

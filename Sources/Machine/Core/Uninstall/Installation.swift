@@ -55,7 +55,7 @@ public struct Installation: Sendable {
         }
         self.machines = machines
         keptMachines = kept
-        labs = stores.flatMap { machines in StoreFiles.labs(in: machines.store).map { Lab(name: $0, store: machines.store) } }
+        labs = stores.flatMap { machines in OwnedFiles.labs(in: machines.store).map { Lab(name: $0, store: machines.store) } }
         parkedLabs = own.parked.count
         libvirt = try await LibvirtObjects(of: stores.map(\.store), on: own.host, containers: own.containerHost)
     }
@@ -74,10 +74,15 @@ public struct Installation: Sendable {
         }
         let cacheUser = try await libvirt.remove(log: log)
         for store in stores.map(\.store) {
-            for network in store.closedNetworkNames { try await dismantle(network, in: store) }
+            for network in store.closedNetworkNames where store.isClosed(network: network) {
+                try await dismantle(network, in: store)
+            }
         }
         if let cacheUser { log("Kept \(own.store.cache.path), because \(cacheUser) uses it") }
         try files.remove(keepingCache: cacheUser != nil)
+        if cacheUser == nil, FileManager.default.fileExists(atPath: own.store.root.path) {
+            log("Kept the files in \(own.store.root.path) that Swarmlab did not create")
+        }
     }
 
     /// Removes the rules of a closed network, unless it was kept for a machine, which could then reach outside.

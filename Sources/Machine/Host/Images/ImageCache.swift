@@ -164,7 +164,7 @@ extension ImageCache {
         defer { withExtendedLifetime(lock) {} }
         if built(kind, digest) != nil { return (digest, false) }
 
-        let work = folder.appending(path: ".building-\(kind.rawValue)")
+        let work = folder.appending(path: MachineStore.workPrefix + kind.rawValue)
         // A build that was killed may have left files. The lock guarantees that no other build is running.
         try? FileManager.default.removeItem(at: work)
         try MachineStore.makeFolder(work)
@@ -209,7 +209,7 @@ extension ImageCache {
     /// Writes images to a compressed archive.
     public func save(_ entries: [Entry], to file: URL) async throws {
         // The archive appears only when it is complete.
-        let partial = file.appendingPathExtension("part")
+        let partial = file.appendingPathExtension("part-\(UUID().uuidString.prefix(8))")
         defer { try? FileManager.default.removeItem(at: partial) }
         let folders = entries.flatMap { ["-C", $0.folder.deletingLastPathComponent().path, $0.folder.lastPathComponent] }
         // Unpacked files of guest images can be created again.
@@ -229,7 +229,7 @@ extension ImageCache {
     public func load(_ file: URL) async throws -> [(kind: ImageRecipe.Kind, digest: String, isNew: Bool)] {
         let lock = try await FileLock.acquire(folder.appending(path: ".load.lock"))
         defer { withExtendedLifetime(lock) {} }
-        let work = folder.appending(path: ".loading")
+        let work = folder.appending(path: MachineStore.workPrefix + "loading")
         try? FileManager.default.removeItem(at: work)
         try MachineStore.makeFolder(work)
         defer { try? FileManager.default.removeItem(at: work) }

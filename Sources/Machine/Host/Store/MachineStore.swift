@@ -82,7 +82,7 @@ public struct MachineStore: Sendable {
         for folder in [parked, machines, root.appending(path: "labs")] {
             guard rmdir(folder.path) == 0 || errno == ENOENT else { return }
         }
-        try? FileManager.default.removeItem(at: root)
+        try? OwnedFiles(in: self).remove()
     }
 
     package var libvirtNames: LibvirtNames { LibvirtNames(user: LibvirtNames.currentUser, instance: instanceName) }
@@ -102,6 +102,12 @@ public struct MachineStore: Sendable {
     var parked: URL { root.appending(path: "parked") }
 
     public func folder(of name: String) -> URL { machines.appending(path: name) }
+
+    /// The files in the folder of a running image registry.
+    package static let registryFiles = ["config.yml", "registry.pid", "registry.log", "lock"]
+
+    /// Marks the name of a temporary folder in the image cache, which the next command deletes after an interruption.
+    package static let workPrefix = ".swarmlab-"
 
     /// The folder in which a new machine is assembled.
     package func stagingFolder(of name: String) -> URL { machines.appending(path: ".\(name).creating") }
@@ -171,9 +177,16 @@ public struct MachineStore: Sendable {
     }
 
     /// Removes a machine's folder if it exists.
+    ///
+    /// - Throws: `MachineError.failed` if it has files, but neither the configuration nor the certificates of a machine.
     package func removeFolder(of name: String) throws {
         let folder = folder(of: name)
         guard FileManager.default.fileExists(atPath: folder.path) else { return }
+        let names = Set(StoredFile(folder).children.map(\.name))
+        guard names.isEmpty || names.contains("config.json") || names.isSuperset(of: ["ca.pem", "cert.pem", "key.pem"]) else {
+            throw MachineError.failed(
+                "\(folder.path) is not a machine, because it has no config.json: delete it yourself if you meant to")
+        }
         try FileManager.default.removeItem(at: folder)
     }
 }

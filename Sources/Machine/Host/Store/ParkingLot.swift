@@ -38,8 +38,10 @@ public struct ParkingLot: Sendable {
         /// Downloads inside the machines grow stale, and the timers that renew a swarm's certificates stand still.
         public static let lifetime: TimeInterval = 7 * 86400
 
-        /// Also true if the clock was set back since, because the certificates are not valid yet then.
-        public var hasExpired: Bool { !(-60..<Self.lifetime).contains(Date().timeIntervalSince(built)) }
+        public var hasExpired: Bool { Self.hasExpired(built: built) }
+
+        /// Also returns true if the clock was set back since, because the certificates are not valid yet then.
+        package static func hasExpired(built: Date) -> Bool { !(-60..<lifetime).contains(Date().timeIntervalSince(built)) }
     }
 
     package let store: MachineStore
@@ -74,6 +76,7 @@ public struct ParkingLot: Sendable {
     /// Creates the folder for a new entry.
     package func makeFolder() throws -> URL {
         let folder = store.parked.appending(path: UUID().uuidString.suffix(12).lowercased())
+        try OwnedFolder.parkedMachines(folder).create()
         try MachineStore.makeFolder(folder.appending(path: "machines"))
         return folder
     }
@@ -98,7 +101,7 @@ public struct ParkingLot: Sendable {
 
     private var folders: [URL] {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: store.parked.path)) ?? []
-        return names.map { store.parked.appending(path: $0) }
+        return names.map { store.parked.appending(path: $0) }.filter { OwnedFolder.parkedMachines($0).isOwned }
     }
 
     private func entry(in folder: URL) -> Entry? {

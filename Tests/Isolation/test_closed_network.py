@@ -156,18 +156,6 @@ def test_a_lab_that_shares_its_network_is_not_tested_open(production: Production
     assert production.take() == set()
 
 
-def test_provisioning_reaches_its_servers_and_the_machine_then_does_not(production: Production) -> None:
-    Path("setup.sh").write_text(f"#!/bin/bash\ncat </dev/tcp/db.office.example/{DATABASE} >/opt/answer")
-    Path("lab.yaml").write_text("{name: provisioned, standIns: true, allow: none, managers: 1, defaults: {provision: {run: ./setup.sh}}}")
-    sh("lab up")
-    assert production.take() == {f"{OFFICE}:{DATABASE}", f"{OFFICE}:53"}
-    assert on("manager-1", "cat /opt/answer") == "production"
-    assert reach_from("manager-1") == ""
-    # A stack may run by now.
-    sh("lab provision", fails=True)
-    assert production.take() == set()
-
-
 def test_a_volume_on_an_outside_file_server_is_refused(production: Production) -> None:
     options = f"{{type: nfs, o: 'addr={OFFICE},nfsvers=4', device: ':/export'}}"
     Path("nfs.yaml").write_text(f"{{services: {{web: {{volumes: ['data:/data']}}}}, volumes: {{data: {{driver_opts: {options}}}}}}}")

@@ -21,6 +21,10 @@ public struct CreateRequest: Sendable {
     package var defersScripts = false
     /// True adds the user `vagrant`, although only the scripts of other machines name it.
     package var addsVagrantUser = false
+    /// Layers that were built before this time are built again; nil accepts any layer that has not expired.
+    public var freshSince: Date?
+    /// The variable that passes ``freshSince`` to the steps of a lab, in seconds since 1970.
+    public static let freshVariable = "MACHINE_FRESH_SINCE"
     /// A cloud image in place of the guest image.
     public var system: SystemSource?
     public var userData: UserData?

@@ -27,6 +27,8 @@ extension CreateRequest {
         } catch {
             throw .configuration("\(error)")
         }
+        let seconds = ProcessInfo.processInfo.environment[Self.freshVariable].flatMap { TimeInterval($0) }
+        freshSince = seconds.map { Date(timeIntervalSince1970: $0) }
         resolvePaths(in: URL(filePath: FileManager.default.currentDirectoryPath))
     }
 

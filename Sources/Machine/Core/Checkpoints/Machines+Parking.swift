@@ -17,6 +17,13 @@ extension Machines {
     public func origins(of requests: [CreateRequest], log: @escaping Log) async throws -> [String: String]? {
         let areVirtual = requests.allSatisfy { !$0.isContainer && (try? DriverKind(name: $0.driverName)) == .libvirt }
         guard areVirtual, TemplateBuilder.isPossible(uri: host.uri) else { return nil }
+        for request in requests {
+            guard let download = request.possibleDownload else { continue }
+            log(
+                "The lab is not cached, because the provisioning of \(request.name) may download something other than distribution "
+                    + "packages (\(download)). To cache the result, move that script to \"setup\"")
+            return nil
+        }
         try store.prepare()
         try await certificates.ensure(log: log)
         let images = ImageCache(store: store)
@@ -100,7 +107,7 @@ extension Machines {
                 throw error
             }
         }
-        try FileManager.default.removeItem(at: entry.folder)
+        try OwnedFolder.parkedMachines(entry.folder).remove()
     }
 
     private static func empty(_ folder: URL, except kept: [String]) throws {

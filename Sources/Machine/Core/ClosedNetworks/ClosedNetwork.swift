@@ -19,8 +19,10 @@ struct ClosedNetwork: Sendable {
 
     private var folder: URL { store.folder(ofClosedNetwork: name) }
     private var siteFile: URL { folder.appending(path: "site.json") }
-    /// The folder with a locked file for each machine that installs its software. A crash releases the lock.
+    /// The folder with the ``ProvisioningPermit`` of each machine. A permit is active while its lock is held, so a crash revokes it.
     private var permits: URL { folder.appending(path: "provisioning") }
+    private func permitLock(of machine: String) -> URL { permits.appending(path: machine.lowercased()) }
+    private func permitFile(of machine: String) -> URL { permits.appending(path: ".\(machine.lowercased()).json") }
     var refusedNames: RefusedNames { RefusedNames(file: folder.appending(path: "refused-names.json")) }
 
     private var shell: HostShell { HostShell(host: LibvirtHost(uri: LibvirtHost.containerURI)) }
@@ -36,14 +38,21 @@ struct ClosedNetwork: Sendable {
     func rules() throws -> NetworkRules? {
         guard let policy = try store.policy(of: name), let site, HostInterfaces.exists(index: site.bridge) else { return nil }
         var rules = NetworkRules(site: site, policy: policy)
-        let machines = ((try? FileManager.default.contentsOfDirectory(atPath: permits.path)) ?? []).sorted()
-        rules.provisioning = try machines.filter { try FileLock.tryAcquire(permits.appending(path: $0), isShared: true) == nil }
-            .compactMap { site.machines[$0] }
-        if policy.allowed.contains(.internet) { rules.routes = HostInterfaces.routes().map(\.destination) }
+        for machine in (try? FileManager.default.contentsOfDirectory(atPath: permits.path)) ?? [] {
+            guard let address = site.machines[machine], try FileLock.tryAcquire(permitLock(of: machine), isShared: true) == nil
+            else { continue }
+            let file = permitFile(of: machine)
+            rules.provisioning[address] = try? JSONDecoder().decode(ProvisioningPermit.self, from: Data(contentsOf: file))
+        }
+        if policy.allowed.contains(.internet) || !rules.provisioning.isEmpty {
+            rules.routes = HostInterfaces.routes().map(\.destination)
+        }
         return rules
     }
 
-    /// Puts the rules in force, and starts the guard. Call it after each change of the network, and before a machine starts on it.
+    /// Verifies that the rules are in force, loads them if not, and starts the guard unless it is running.
+    ///
+    /// Call it after each change of the network, and before a machine starts on it.
     ///
     /// - Throws: `MachineError.failed` if this computer cannot close the network.
     func enforce(on host: LibvirtHost) async throws {
@@ -90,10 +99,14 @@ struct ClosedNetwork: Sendable {
         try FileManager.default.removeItem(at: folder)
     }
 
-    /// Exempts a machine from the rules, from the next ``enforce(on:)`` until the lock ends.
-    func permitProvisioning(of machine: String) async throws -> FileLock {
-        try await FileLock.acquire(permits.appending(path: machine.lowercased()))
+    /// Records what a machine may reach while its permit is active.
+    func save(_ permit: ProvisioningPermit, of machine: String) throws {
+        try MachineStore.makeFolder(permits)
+        try JSONEncoder().encode(permit).writePrivately(to: permitFile(of: machine))
     }
+
+    /// Activates a machine's permit, from the next ``enforce(on:)`` until the lock is released.
+    func activatePermit(of machine: String) async throws -> FileLock { try await FileLock.acquire(permitLock(of: machine)) }
 
     func refusals(since: Date) async throws -> Set<Refusal> {
         guard let rules = try rules() else { return [] }
@@ -139,6 +152,11 @@ struct ClosedNetwork: Sendable {
             throw MachineError.failed(
                 "\(error)\nA closed network needs nftables and libvirt's LXC driver: sudo apt install nftables libvirt-daemon-driver-lxc. "
                     + "With --allow all, the machines reach everything that this computer does.")
+        }
+        guard RuleProbe.verdict(on: rules) != .missing else {
+            throw MachineError.failed(
+                "the rules that close the network \"\(name)\" were loaded, but are not in force: "
+                    + "stop the program that resets this host's firewall, and try again")
         }
     }
 

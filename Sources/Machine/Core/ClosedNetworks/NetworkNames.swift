@@ -1,5 +1,6 @@
 import IPAddresses
 import MachineModel
+import MachineRegistry
 import NIOCore
 import NameService
 
@@ -13,12 +14,16 @@ struct NetworkNames {
 
     func answer(_ question: Question, from client: IPv4Address) -> NameAnswer {
         guard let name = question.name.key else { return .noSuchName }
-        let isLetOut = rules.policy.allowed.contains(.internet) || rules.provisioning.contains(client.description)
+        let permit = rules.provisioning[client.description]
+        let isLetOut = rules.policy.allowed.contains(.internet) || permit != nil
         if let machine = machine(withReverseName: name) {
             return .records(question.type == .ptr ? [Record(question.name, .ptr(machine), timeToLive: 0)] : [])
         }
         var addresses = rules.site.machines[name].map { [$0] } ?? rules.addresses(of: name)
-        if addresses.isEmpty, !isLetOut, rules.policy.registryNames.contains(name) {
+        if addresses.isEmpty { addresses = permit?.servers.first { $0.host == name }?.addresses ?? [] }
+        // Images from a private registry come through the host even during provisioning, and so do those of a running stack.
+        let isDirect = permit?.coversContainers == true && ForeignRegistry.wellKnown.contains(name)
+        if addresses.isEmpty, !isDirect, !rules.policy.allowed.contains(.internet), rules.policy.registryNames.contains(name) {
             addresses = [NetworkRules.registryAddress, Self.insecureMarker]
         }
         guard addresses.isEmpty else {

@@ -11,8 +11,8 @@ import MachineModel
 struct NetworkRules: Sendable {
     let site: NetworkSite
     let policy: NetworkPolicy
-    /// The addresses of the machines that install their software, and may reach everything meanwhile.
-    var provisioning: [String] = []
+    /// The permits of the machines that are being provisioned, by their addresses.
+    var provisioning: [String: ProvisioningPermit] = [:]
     /// The destinations to which the host has a route of their own.
     var routes: [IPv4Block] = []
 
@@ -58,6 +58,7 @@ struct NetworkRules: Sendable {
                 iif != \(bridge) accept
                 ip daddr { \(gateway), 255.255.255.255 } udp dport 67 accept
                 jump from_machine
+                \(mirrors(hops: 0).joined(separator: "; "))
                 ip daddr \(gateway) udp dport 53 accept
                 ip daddr \(gateway) tcp dport { 53, \(site.registryPorts.map(String.init).joined(separator: ", ")) } accept
                 ip daddr \(gateway) icmp type echo-request accept
@@ -69,24 +70,48 @@ struct NetworkRules: Sendable {
                 iif != \(bridge) accept
                 oif \(bridge) accept
                 jump from_machine
-                \(internet.joined(separator: "; "))
+                \((mirrors(hops: 1) + internet).joined(separator: "; "))
                 goto refuse
+            }
+            chain internet {
+                \(nonPublicBlocks.map { "ip daddr \($0) goto refuse" }.joined(separator: "; "))
+                accept
             }
             chain from_machine {
                 meta nfproto != ipv4 drop
                 ip saddr != \(site.subnet) drop
                 ct direction reply accept
-                \((provisioning.map { "ip saddr \($0) accept" } + ports).joined(separator: "; "))
+                \(ports.joined(separator: "; "))
             }
             """
     }
 
-    /// These compare the destination as the machine has named it, before a Docker on the host translates a published port.
     private var ports: [String] {
         policy.allowed.flatMap { allowance -> [String] in
             guard case .port(let host, let number) = allowance else { return [] }
-            return addresses(of: host).map {
-                "meta l4proto { tcp, udp } ct original ip daddr \($0) ct original proto-dst \(number) accept"
+            return addresses(of: host).map { Self.accept($0, port: number) }
+        }
+    }
+
+    /// Compares the destination as the machine has named it, before a Docker on the host translates a published port.
+    private static func accept(_ address: String, port: Int) -> String {
+        "meta l4proto { tcp, udp } ct original ip daddr \(address) ct original proto-dst \(port) accept"
+    }
+
+    /// Returns each permit with the condition that matches its packets.
+    ///
+    /// A machine routes the packets of its containers, so they arrive with a lower TTL than Linux's default.
+    /// - Parameter hops: 1 for packets that the host forwards, whose TTL it has already decremented.
+    private func permits(hops: Int) -> [(condition: String, permit: ProvisioningPermit)] {
+        provisioning.sorted { $0.key < $1.key }.map { address, permit in
+            ("ip saddr \(address)" + (permit.coversContainers ? "" : " ip ttl \(64 - hops)"), permit)
+        }
+    }
+
+    private func mirrors(hops: Int) -> [String] {
+        permits(hops: hops).flatMap { condition, permit in
+            permit.servers.flatMap { server in
+                (server.addresses + addresses(of: server.host)).map { "\(condition) \(Self.accept($0, port: server.port))" }
             }
         }
     }
@@ -96,12 +121,15 @@ struct NetworkRules: Sendable {
         return policy.addresses[host] ?? (IPv4Address(host) == nil ? [] : [host])
     }
 
-    /// An office may have public addresses. Routes that are wider than /8 are a VPN's default route.
     private var internet: [String] {
-        guard policy.allowed.contains(.internet) else { return [] }
+        policy.allowed.contains(.internet) ? ["goto internet"] : permits(hops: 1).map { "\($0.condition) goto internet" }
+    }
+
+    /// An office may have public addresses. Routes that are wider than /8 are a VPN's default route.
+    private var nonPublicBlocks: [IPv4Block] {
         let connected = Set(routes.filter { $0.length >= 8 })
             .filter { route in !Self.privateBlocks.contains { $0.contains(route) } }
-        return (Self.privateBlocks + connected.sorted()).map { "ip daddr \($0) goto refuse" } + ["accept"]
+        return Self.privateBlocks + connected.sorted()
     }
 
     /// Connections end at once. The kernel limits its errors for UDP and ping to one a second.

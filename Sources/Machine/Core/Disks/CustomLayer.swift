@@ -8,18 +8,30 @@ import MachineModel
 /// Its files in libvirt's storage pool are `layer-DIGEST.qcow2` (a disk below templates and virtual machines) or `.files` (a folder
 /// that light machines copy), and `.json` (this type, written last).
 public struct CustomLayer: Codable, Sendable, Equatable {
-    /// The first 12 hexadecimal digits of the SHA-256 of everything that the layer depends on.
+    /// The 12 hexadecimal digits that identify this build of the layer.
     public var digest: String
+    /// The digest of everything that the layer depends on; nil if that is ``digest``, as in the first build.
+    var inputs: String?
     /// Digest of the guest image.
     public var image: String
     public var isLight: Bool
     /// The settings that provisioning has written to `daemon.json`.
     var daemonFile: String
+    /// The start of the build.
     public var created: Date
     /// Bytes on disk.
     public var size: UInt64 = 0
     /// Names of the disks that are based on the layer.
     public var users: [String] = []
+
+    var key: String { inputs ?? digest }
+
+    /// Returns true if new machines must not use the layer, because its packages are too old or it was built again.
+    func isOutdated(among layers: [CustomLayer]) -> Bool {
+        hasExpired || layers.contains { $0.key == key && $0.created > created && !$0.hasExpired }
+    }
+
+    private var hasExpired: Bool { ParkingLot.Note.hasExpired(built: created) }
 }
 
 /// Custom layers in the storage pool. All calls block.
@@ -41,12 +53,17 @@ extension DiskPool {
         }
     }
 
+    /// Returns all complete layers, without their users.
+    func layerNotes() throws -> [CustomLayer] {
+        let notes = try pool.volumes().map(\.name).filter { $0.hasPrefix(Self.layerPrefix) && $0.hasSuffix(".json") }
+        return try notes.compactMap { try customLayer(String($0.dropFirst(Self.layerPrefix.count).dropLast(".json".count))) }
+    }
+
     /// All complete layers with their users, newest first.
     func customLayers() throws -> [CustomLayer] {
-        let notes = try pool.volumes().map(\.name).filter { $0.hasPrefix(Self.layerPrefix) && $0.hasSuffix(".json") }
-        return try notes.compactMap { name in
-            var layer = try customLayer(String(name.dropFirst(Self.layerPrefix.count).dropLast(".json".count)))
-            if let digest = layer?.digest { layer?.users = try users(ofDisk: Self.layerDisk(digest)) }
+        try layerNotes().map { note in
+            var layer = note
+            layer.users = try users(ofDisk: Self.layerDisk(layer.digest))
             return layer
         }.sorted { $0.created > $1.created }
     }

@@ -10,6 +10,9 @@ import MachineModel
 /// That machine has the name, the address and the staging folder of the one that needs the layer. So it disappears after a failure or a
 /// crash, as that one would.
 struct LayerBuilder: Sendable {
+    /// A layer, and the shared lock that prevents its removal while a machine is created from it.
+    typealias Use = (layer: CustomLayer, lock: FileLock)
+
     let machines: Machines
     let request: CreateRequest
     let log: Log
@@ -25,7 +28,7 @@ struct LayerBuilder: Sendable {
     private var needsSSHFS: Bool { request.system != nil && !request.folders.isEmpty }
 
     /// Returns the layer that the request needs; nil if the image is enough. Concurrent processes build it only once.
-    func ensure() async throws -> CustomLayer? {
+    func ensure() async throws -> Use? {
         guard !request.sharedCustomization.isEmpty || installURL != nil || needsSSHFS else { return nil }
         let content = try request.sharedCustomization.digest()
         let image =
@@ -38,24 +41,54 @@ struct LayerBuilder: Sendable {
         if let source = request.customization.engine {
             engine = try await EngineCache(store: machines.store).archive(for: source, log: log)
         }
-        // Options of the engine decide how it stores the images that a script pulls.
+        // Options of the engine decide how it stores the images that a script loads.
         let parts =
             [image, "\(request.isContainer)", content, engine?.lastPathComponent ?? "", request.engine.storageDriver]
             + request.engine.arbitraryFlags + (request.system == nil ? [] : [installURL ?? "", "\(needsSSHFS)", request.sshUser])
-        let digest = SHA256.hash(data: Data(parts.joined(separator: "\0").utf8)).prefix(6).hexadecimal
-        if let found = try await find(digest) { return found }
-        let lock = try await FileLock.acquire(machines.store.templateLock(digest))
+        let key = Self.digest(of: parts)
+        if let use = try await find(key) { return use }
+        let lock = try await FileLock.acquire(machines.store.templateLock("layer-\(key)"))
         defer { withExtendedLifetime(lock) {} }
-        if let found = try await find(digest) { return found }
-        return try await machines.whileProvisioning(request) { try await build(digest, image: image, engine: engine) }
+        if let use = try await find(key) { return use }
+
+        // Machines may still be based on an earlier build, so the new one needs another name.
+        let taken = try await layers().map(\.digest)
+        var digest = key
+        while taken.contains(digest) { digest = Self.digest(of: [digest]) }
+        let use = try await FileLock.acquire(machines.store.templateLock(digest), isShared: true)
+        let layer = try await ProvisioningAccess.grant(to: request, of: machines) { access in
+            try await build(digest, key: key, image: image, engine: engine, access: access)
+        }
+        await machines.removeOutdatedLayers()
+        return (layer, use)
     }
 
-    private func find(_ digest: String) async throws -> CustomLayer? {
+    private static func digest(of parts: [String]) -> String {
+        SHA256.hash(data: Data(parts.joined(separator: "\0").utf8)).prefix(6).hexadecimal
+    }
+
+    private func layers() async throws -> [CustomLayer] {
         // Creating the machine explains a libvirt that does not answer.
-        try? await host.perform { try DiskPool.find($0)?.customLayer(digest) }
+        do { return try await host.perform { try DiskPool.find($0)?.layerNotes() ?? [] } } catch MachineError.libvirtUnavailable {
+            return []
+        }
     }
 
-    private func build(_ digest: String, image: String, engine: URL?) async throws -> CustomLayer {
+    /// Returns the current build of a layer; nil if there is none, or if it is too old for the request.
+    private func find(_ key: String) async throws -> Use? {
+        let layers = (try? await layers()) ?? []
+        guard let layer = layers.first(where: { $0.key == key && !$0.isOutdated(among: layers) }),
+            layer.created >= request.freshSince ?? .distantPast
+        else { return nil }
+        let lock = try await FileLock.acquire(machines.store.templateLock(layer.digest), isShared: true)
+        // Another process may have removed it meanwhile.
+        return try await host.perform { try DiskPool.find($0)?.customLayer(layer.digest) }.map { ($0, lock) }
+    }
+
+    private func build(_ digest: String, key: String, image: String, engine: URL?, access: ProvisioningAccess) async throws
+        -> CustomLayer
+    {
+        let start = Date()
         log("Preparing layer \(digest) for machines with this software, once...")
         let machine = try await machines.createDomain(temporaryRequest(hasOtherEngine: engine != nil), upon: nil) { line in
             // Only a cloud image takes long enough to need reports.
@@ -71,10 +104,11 @@ struct LayerBuilder: Sendable {
         do {
             let shared = request.sharedCustomization
             try await customizer.copyFiles(of: shared, restartsEngine: !shared.scripts.isEmpty)
+            try await access.open(for: machine)
             if needsSSHFS { try await customizer.installSSHFS() }
             if let installURL {
                 try await customizer.installEngine(withScriptAt: installURL)
-                // Scripts pull their images through the cache.
+                // Scripts may use the engine.
                 if !shared.scripts.isEmpty { try await configureEngine(of: machine) }
             }
             try await customizer.installPackages(of: shared)
@@ -86,7 +120,8 @@ struct LayerBuilder: Sendable {
         log("Saving the layer...")
         let settings = try await customizer.seal(hasEngine: request.hasEngine)
         try await driver.waitUntilOff(driver.requireDomain())
-        var layer = CustomLayer(digest: digest, image: image, isLight: request.isContainer, daemonFile: settings, created: Date())
+        var layer = CustomLayer(digest: digest, image: image, isLight: request.isContainer, daemonFile: settings, created: start)
+        layer.inputs = key == digest ? nil : key
         layer.size = try await driver.saveChanges(as: layer, work: machine.folder)
         try await host.perform { [layer] in try DiskPool.ensure($0).complete(layer, work: machine.folder) }
         try await driver.remove { _ in }

@@ -37,20 +37,4 @@ extension Machines {
     public func guardNetwork(_ name: String, log: @escaping Log) async throws {
         try await NetworkGuard(ClosedNetwork(name, in: store), log: log).run()
     }
-
-    /// Lets a new machine out of its closed network, so that it can install software.
-    ///
-    /// - Parameter isNeeded: false only runs `body`.
-    func whileProvisioning<Result>(_ request: CreateRequest, if isNeeded: Bool = true, _ body: () async throws -> Result)
-        async throws -> Result
-    {
-        guard isNeeded, let name = request.network, store.isClosed(network: name) else { return try await body() }
-        let network = ClosedNetwork(name, in: store)
-        let permit = try await network.permitProvisioning(of: request.name)
-        defer { withExtendedLifetime(permit) {} }
-        let result = try await body()
-        permit.release()
-        try await network.enforce(on: host)
-        return result
-    }
 }

@@ -25,9 +25,11 @@ extension Machines {
             switch kind {
             case .libvirt:
                 let driverLog: Log = { log("(\(request.name)) \($0)") }
-                let layer = try await LayerBuilder(machines: self, request: request, log: driverLog).ensure()
-                try await whileProvisioning(request, if: request.userData != nil || runsScripts) {
-                    let machine = try await createDomain(request, upon: layer, log: log)
+                let use = try await LayerBuilder(machines: self, request: request, log: driverLog).ensure()
+                defer { withExtendedLifetime(use) {} }
+                try await ProvisioningAccess.grant(to: request, of: self, if: request.userData != nil || runsScripts) { access in
+                    let machine = try await createDomain(request, upon: use?.layer, log: log)
+                    try await access.open(for: machine)
                     try await (machine.driver as? any DomainDriver)?.configureCards()
                     try await SharedFolders(machine).mount()
                     try await Customizer(machine: machine, log: driverLog).complete(request)
@@ -476,8 +478,9 @@ extension Machines {
         return entries.filter { $0.hasPrefix(".") && $0.hasSuffix(suffix) }.compactMap { entry in
             let name = String(entry.dropFirst().dropLast(suffix.count))
             let staging = store.stagingFolder(of: name)
-            // The owner may have finished since the listing.
-            guard FileManager.default.fileExists(atPath: staging.path),
+            // The owner may have finished since the listing. The lock is its first file.
+            guard let files = try? FileManager.default.contentsOfDirectory(atPath: staging.path),
+                files.isEmpty || files.contains("lock"),
                 let lock = try? FileLock.tryAcquire(staging.appending(path: "lock"))
             else { return nil }
             try? Data().writePrivately(to: Self.abandonedMark(staging))

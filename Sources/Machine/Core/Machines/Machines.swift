@@ -116,25 +116,6 @@ extension Machines {
                 provisioned: daemonFile, isMirrorInsecure: true))
     }
 
-    /// All custom layers, newest first.
-    public func customLayers() async throws -> [CustomLayer] {
-        try await host.perform { try DiskPool.find($0)?.customLayers() ?? [] }
-    }
-
-    /// Removes a layer. The next machine that needs it is provisioned again.
-    ///
-    /// - Throws: `MachineError.failed` if machines are based on it.
-    public func removeCustomLayer(_ digest: String) async throws {
-        let lock = try await FileLock.acquire(store.templateLock(digest))
-        defer { withExtendedLifetime(lock) {} }
-        let folder = try await host.perform { connection -> String? in
-            guard let pool = try DiskPool.find(connection), let layer = try pool.customLayer(digest) else { return nil }
-            try pool.removeCustomLayer(digest)
-            return layer.isLight ? try pool.path(of: layer) : nil
-        }
-        if let folder { try await HostShell(host: containerHost).removeFolders([folder]) }
-    }
-
     /// Removes a template.
     ///
     /// - Parameter prefix: the digest, or a unique beginning of it.

@@ -10,6 +10,8 @@ public struct NetworkPolicy: Codable, Sendable, Equatable {
     public var registries: [String] = []
     /// The files of Docker and Podman with the logins that the host uses there.
     public var loginFiles: [String] = []
+    /// True if the mirror must not use its own login for these machines. Nil in files of earlier releases.
+    public var isAnonymous: Bool?
     /// The addresses of the allowed names when the network was closed. Machines get these, so that names and rules agree.
     package var addresses: [String: [String]] = [:]
 

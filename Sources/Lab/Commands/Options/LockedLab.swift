@@ -42,6 +42,7 @@ extension LabOptions {
             system: system, seed: up?.seed
         ) { progress($0) }
         workspace.allowedByOption = try up?.network.allowed ?? workspace.allowedByOption
+        workspace.isFresh = up?.fresh ?? false
         let lock = try lock(workspace.name)
         defer { lock.release() }
         return try await body(workspace, progress)

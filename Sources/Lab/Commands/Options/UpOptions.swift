@@ -40,7 +40,7 @@ struct UpOptions: ParsableArguments {
 
     @OptionGroup var network: AllowOptions
 
-    @ArgumentParser.Flag(help: "Build the lab and run its set-up, although the cache has them.")
+    @ArgumentParser.Flag(help: "Build the lab, its provisioning layers and its set-up again, although they are cached.")
     var fresh = false
 
     @Option(help: "Number of machines to create in parallel.")

@@ -157,6 +157,7 @@ struct Learn: LabVerb {
             engine: up.engines.only(), seed: seed,
             events: events)
         workspace.allowedByOption = try up.network.allowed ?? workspace.allowedByOption
+        workspace.isFresh = up.fresh
         let lock = try await workspace.waitForLock()
         defer { lock.release() }
         // A lesson that has begun may have broken its swarm on purpose, and `lab up` would repair it.

@@ -52,6 +52,8 @@ public struct LabUp: Sendable {
     let options: Options
 
     public init(_ lab: Workspace, options: Options = .init()) {
+        var lab = lab
+        lab.isFresh = lab.isFresh || options.isFresh
         self.lab = lab
         self.options = options
     }

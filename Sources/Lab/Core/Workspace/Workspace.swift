@@ -25,6 +25,8 @@ public struct Workspace: Sendable {
     var formerAddresses: [String: String] = [:]
     /// True if new machines may go into the cache.
     var isCacheable = false
+    /// True if new machines must not come from a layer that was built before this command.
+    public var isFresh = false
     public var workstation: (any Workstation)?
 
     public init(
@@ -117,9 +119,15 @@ public struct Workspace: Sendable {
             "MACHINE_STAND_INS": topology.imageOrder == .standInsFirst ? "1" : "0",
             "MACHINE_NETWORK": closedNetwork ?? "",
         ]
+        variables[CreateRequest.freshVariable] = freshSince.map { "\($0.timeIntervalSince1970)" } ?? ""
         variables["MACHINE_ENGINE_VERSION"] = topology.engine?.argument
         return LabEnvironment().adding(fleet.hostVariables).adding(variables)
     }
+
+    /// One time for all labs and runs of this command, so that it builds each layer once.
+    private static let firstFreshRequest = Date()
+
+    private var freshSince: Date? { isFresh ? Self.firstFreshRequest : nil }
 
     /// The request that creates one of the lab's machines.
     package func request(for machine: TopologyMachine) -> CreateRequest {
@@ -127,6 +135,7 @@ public struct Workspace: Sendable {
         request.address = request.address ?? formerAddresses[machine.name]
         request.network = closedNetwork
         request.isParkable = isCacheable
+        request.freshSince = freshSince
         return request
     }
 

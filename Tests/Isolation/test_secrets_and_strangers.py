@@ -3,8 +3,11 @@
 import os
 import signal
 import subprocess
+import sys
 from pathlib import Path
+from xml.etree import ElementTree
 
+import pytest
 from harness import on, sh
 
 STRANGER = """
@@ -46,6 +49,48 @@ def test_the_reports_of_survival_trials_have_no_secrets() -> None:
     sh(f"lab try --survive {options} --format json compose.yaml probes.yaml >report 2>&1", status=1)
     assert "key=${DB_PASSWORD}" in Path("report").read_text()
     assert leaks("out", "report", "results.xml", "summary.md") == ""
+
+
+def test_a_password_that_is_a_word_is_masked_only_in_what_a_run_captures(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("A_PASSWORD", "status")
+    monkeypatch.setenv("B_PASSWORD", "tests")
+    step = "{name: run the tests, on: host, run: 'echo testsuite $A_PASSWORD $B_PASSWORD; false'}"
+    Path("lab.yaml").write_text(f"{{name: words, standIns: true, managers: 1, steps: [{step}]}}")
+    sh("lab run --artifacts out --junit results.xml", status=1)
+    for report in (Path("results.xml").read_text(), sh("cat out/*/failure.txt")):
+        assert "run the tests" in report
+        assert "expected exit status 0" in report
+        assert "testsuite ${A_PASSWORD} ${B_PASSWORD}" in report
+
+
+def test_the_reports_of_pytest_have_no_secrets(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("WORD_PASSWORD", "ended")
+    Path("test_leaks.py").write_text("""
+import pytest
+
+@pytest.fixture
+def leaks_later(swarm):
+    output = swarm["manager-1"].succeed("docker exec $(docker ps -qf name=web) env")
+    yield
+    assert not output
+
+@pytest.fixture
+def shop(swarm):
+    swarm.deploy("compose.yaml")
+
+def test_command(swarm, shop, leaks_later):
+    output = swarm["manager-1"].succeed("docker exec $(docker ps -qf name=web) env")
+    print(output)
+    swarm["manager-1"].succeed("docker exec $(docker ps -qf name=web) env; echo ENDED | tr A-Z a-z; false")
+""")
+    options = "--swarmlab cluster.yaml --swarmlab-spares 0 --swarmlab-artifacts out --junitxml results.xml --showlocals"
+    sh(f"{sys.executable} -m pytest -p pytest_swarmlab.plugin -p no:cacheprovider {options} >report", status=1)
+    assert leaks("out", "report", "results.xml") == ""
+    failure = ElementTree.parse("results.xml").findtext(".//failure", "")
+    assert "DB_PASSWORD=${DB_PASSWORD}" in failure
+    assert "` ended with 1" in failure
+    assert "${WORD_PASSWORD}" in failure
+    assert "1 failed, 1 error" in Path("report").read_text()
 
 
 def test_a_strangers_lesson_asks_once_for_each_content() -> None:

@@ -57,7 +57,7 @@ import Testing
             try mismatches(.init(distinct: .init(pattern: Pattern("[a-z]"), count: .exactly(3), rotating: true)), values)
         }
         #expect(try check("a\nb\nc\na\nb\nc\na") == [])
-        #expect(try check("a\nb\nc\nb") == ["expected the 3 values to repeat in the same order, but number 4 is b, not a"])
+        #expect(try check("a\nb\nc\nb") == [#"expected the 3 values to repeat in the same order, but number 4 is "b", not "a""#])
         #expect(try check("a\nb\na") == ["expected 3 different values of /[a-z]/, but there are 2 in 3 matches: a, b"])
     }
 

@@ -36,14 +36,25 @@ struct WriteEvidence: ReportingVerb {
     @Flag(help: "First save all machines in a checkpoint, and print the command that returns to it.")
     var checkpoint = false
 
+    /// The path of a ``MaskingRequest`` in JSON, whose answer is printed instead of writing evidence. The pytest plugin uses it.
+    @Option(help: .private)
+    var mask: String?
+
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
 
-    var remote: RemoteUse { .init(lab: lab, placement: .existing, reads: [], writes: [artifacts], relay: .output) }
+    var remote: RemoteUse {
+        .init(lab: lab, placement: .existing, reads: [mask], writes: mask == nil ? [artifacts] : [], relay: .output)
+    }
 
     func perform() async throws -> Result {
         let start = Date() - (since?.duration ?? .seconds(600)).seconds
         let workspace = try await options.workspace(lab, for: checkpoint ? .changing : .looking)
+        if let mask {
+            let request = try JSONDecoder().decode(MaskingRequest.self, from: Data(contentsOf: URL(filePath: mask)))
+            try Terminal.print(json: await request.masked(for: workspace))
+            return Result(artifacts: "", rewind: nil, notes: [])
+        }
         try options.store.loadUp(workspace.name)
         let lock = checkpoint ? try options.lock(workspace.name) : nil
         defer { lock?.release() }

@@ -30,7 +30,7 @@ struct ClusterEvidence: Sendable {
     }
 
     private func save(_ text: String, as file: URL) throws {
-        try Data(secrets.masking(text).utf8).write(to: file, options: .atomic)
+        try Data(text.utf8).write(to: file, options: .atomic)
     }
 
     private func writeAll(to folder: URL, since: Date) async throws -> [String] {
@@ -61,7 +61,7 @@ struct ClusterEvidence: Sendable {
         // In a cloud image, the user's own set-up is under test. It may also have locked this program out.
         let isSystem = lab.systemMachines.contains(name)
         if isSystem, let console = await lab.fleet.consoleTail(of: name) {
-            try save(console + "\n", as: folder.appending(path: "\(name).console"))
+            try save(secrets.masking(console) + "\n", as: folder.appending(path: "\(name).console"))
         }
         // Limits a journal that a service floods.
         let command =
@@ -69,11 +69,11 @@ struct ClusterEvidence: Sendable {
             + (isSystem ? "" : "--unit=docker --unit=swarmd ") + "| tail --bytes=20M"
         let (text, reason): (String, String?)
         do {
-            text = try await run(command, on: machine).text
+            text = try await output(of: command, on: machine)
             reason = nil
         } catch {
             try Task.checkCancellation()
-            text = "\(error)\n"
+            text = secrets.masking(message: "\(error)\n")
             reason = "\(name): \(error)"
         }
         try save(text, as: folder.appending(path: "\(name).log"))
@@ -86,7 +86,7 @@ struct ClusterEvidence: Sendable {
         // Does not wait for the others, because the tasks change meanwhile.
         let search = await ManagerSearch(among: machines) { machine in
             let result = try await run("docker node ls", on: machine)
-            guard result.succeeded else { throw LabError(result.errorText.trimmed) }
+            guard result.succeeded else { throw LabError(secrets.masking(result.errorText.trimmed)) }
         }
         guard let manager = search.manager else {
             if !lab.hasEngines { return "The lab has no swarm.\n" }
@@ -97,11 +97,13 @@ struct ClusterEvidence: Sendable {
         ]
         let script = commands.map { "echo '$ \($0)'; \($0) 2>&1; echo" }.joined(separator: "; ")
         do {
-            let tables = try await run(script, on: manager).text
-            async let failures = try? run(ShellScript(PackageResources.failed_tasks_sh).text, on: manager).text
+            let headings = commands.map { "$ \($0)" }
+            let lines = try await run(script, on: manager).text.components(separatedBy: "\n")
+            let tables = lines.map { headings.contains($0) ? $0 : secrets.masking($0) }.joined(separator: "\n")
+            async let failures = try? output(of: ShellScript(PackageResources.failed_tasks_sh).text, on: manager)
             try? await writeServiceLogs(of: manager, to: folder.appending(path: "services"))
             return tables + (await failures ?? "")
-        } catch { return "\(manager.name): \(error)\n" }
+        } catch { return "\(manager.name): \(secrets.masking(message: "\(error)"))\n" }
     }
 
     private func writeServiceLogs(of manager: FleetMachine, to folder: URL) async throws {
@@ -110,7 +112,7 @@ struct ClusterEvidence: Sendable {
         try await forEachConcurrently(Array(names), limit: 6) { name in
             guard let log = try? await serviceLog(name, on: manager) else { return }
             try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-            try save(log.text, as: folder.appending(path: "\(ArtifactFolder.fileName(name)).log"))
+            try save(secrets.masking(log.text), as: folder.appending(path: "\(ArtifactFolder.fileName(name)).log"))
         }
     }
 
@@ -121,6 +123,10 @@ struct ClusterEvidence: Sendable {
         // The client looks up the task of each line, and stops if a crashing service has just lost that task from its history.
         guard attempts > 1, log.text.nonEmptyLines.last?.contains(/task \w{25} not found$/) == true else { return log }
         return try await serviceLog(name, on: manager, attempts: attempts - 1)
+    }
+
+    private func output(of command: String, on machine: FleetMachine?) async throws -> String {
+        secrets.masking(try await run(command, on: machine).text)
     }
 
     private func run(_ command: String, on machine: FleetMachine?) async throws -> CommandResult {

@@ -25,11 +25,14 @@ public struct FailureRecorder: Sendable {
 
     /// - Parameters:
     ///   - name: the name of the failed step or test, which names the folder and the checkpoint.
-    ///   - text: the report of the failure.
+    ///   - text: the report of the failure, in which the caller has masked what it quotes.
     ///   - since: the time when the step or test began.
     ///   - secrets: those that the caller knows besides the lab's.
     /// - Throws: `CancellationError` only. Files that were written until then remain.
     public func record(_ name: String, text: String, since: Date, secrets: Secrets = Secrets()) async throws -> FailureRecord {
+        var secrets = secrets
+        secrets.add(lab.secrets())
+        let name = secrets.distinctive.masking(name)
         var record = FailureRecord()
         if options.savesMachines { try await save(name, &record) }
         guard let artifacts = options.artifacts else { return record }
@@ -37,19 +40,17 @@ public struct FailureRecorder: Sendable {
             let folder = try ArtifactFolder.create(name, in: artifacts)
             record.folder = folder
             let file = folder.appending(path: "failure.txt")
-            var secrets = secrets
-            secrets.add(lab.secrets())
-            let text = secrets.masking(text)
             let refusals = await Refusals(of: lab, since: since).note ?? ""
             let report =
                 [text, refusals, record.rewind.map { "Return to the instant of the failure: \($0)" } ?? ""] + record.notes
             // First without the machines, which may take long to answer.
-            try write(report, to: file)
+            try write(report, to: file, masking: secrets)
             let silent = try await ClusterEvidence(lab: lab, secrets: secrets).write(to: folder, since: since)
             if !silent.isEmpty {
                 record.notes += silent
                 try write(
-                    report + ["Machines without a journal:\n" + silent.map { "    \($0)" }.joined(separator: "\n")], to: file)
+                    report + ["Machines without a journal:\n" + silent.map { "    \($0)" }.joined(separator: "\n")], to: file,
+                    masking: secrets)
             }
         } catch {
             try Task.checkCancellation()
@@ -58,8 +59,8 @@ public struct FailureRecorder: Sendable {
         return record
     }
 
-    private func write(_ parts: [String], to file: URL) throws {
-        let text = parts.map(\.trimmed).filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
+    private func write(_ parts: [String], to file: URL, masking secrets: Secrets) throws {
+        let text = parts.map { secrets.distinctive.masking($0.trimmed) }.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
         try Data(text.utf8).write(to: file, options: .atomic)
     }
 

@@ -102,7 +102,7 @@ public struct LabRunner: Sendable {
             } else if try !isSelected(step) {
                 result.verdict = .skipped("not selected")
             } else {
-                events(.stepStarted(number: number, of: steps.count, name: secrets.masking(step.name)))
+                events(.stepStarted(number: number, of: steps.count, name: step.name(masking: secrets)))
                 let began = Instant.now
                 var misjudged: [Mismatch] = []
                 do {
@@ -149,7 +149,7 @@ public struct LabRunner: Sendable {
             secrets.add(among: values)
             if case .deploy = step.action { secrets.add(lab.secrets()) }
             if result.hasFailed, !report.interrupted { secrets.add(in: await lab.services()) }
-            result = result.masking(secrets)
+            result = result.masking(secrets, of: step)
             if result.hasFailed, !report.interrupted {
                 result.refusals = await Refusals(of: lab, since: script == nil ? report.started : since).note
                 do { result.record = try await record(result, since: since, secrets) } catch {

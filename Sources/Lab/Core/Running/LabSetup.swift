@@ -66,7 +66,7 @@ struct LabSetup: Sendable {
     private func run(_ setup: SetupStep, number: Int) async throws {
         guard var stage = try lab.store.loadUp(lab.name).stages.last else { return }
         let label = "setup \(number)/\(lab.topology.setup.count)"
-        let name = lab.secrets(among: lab.values(at: nil)).masking(setup.step.name)
+        let name = setup.step.name(masking: lab.secrets(among: lab.values(at: nil)))
         let start = Instant.now
         lab.events(.machine(label, name))
         let inputs = try await inputs(of: setup, after: stage)
@@ -98,7 +98,7 @@ struct LabSetup: Sendable {
             guard result.hasFailed else { continue }
             var secrets = lab.secrets(among: values)
             secrets.add(in: await lab.services())
-            let shown = result.masking(secrets)
+            let shown = result.masking(secrets, of: part)
             let lines =
                 ["step \(number) of the set-up has failed (\(shown.place(in: lab.file))): \(shown.name)"] + shown.reasons
                 + shown.outputExcerpt().nonEmptyLines.map { "| \($0)" }

@@ -1,4 +1,5 @@
 import Foundation
+import LabFile
 import MachineHost
 import Synchronization
 
@@ -31,7 +32,7 @@ package final class WriteLog: Sendable {
     }
 
     package func acknowledge(_ number: Int) { state.withLock { $0.acknowledged.append(number) } }
-    package func fail(_ message: String) { state.withLock { $0.lastFailure = String(message.prefix(200)) } }
+    package func fail(_ message: String) { state.withLock { $0.lastFailure = message.truncated(to: 200) } }
     package func reset() { state.withLock { ($0.acknowledged, $0.lastFailure) = ([], nil) } }
 
     /// Runs one command after the other, until the task is cancelled.
@@ -77,6 +78,6 @@ package struct WriteCount: Sendable, Equatable {
 extension CommandResult {
     /// The last line of a failed command, or else its exit status.
     package var complaint: String {
-        (errorText.nonEmptyLines.last ?? text.nonEmptyLines.last).map { String($0.prefix(200)) } ?? "exit status \(status)"
+        (errorText.nonEmptyLines.last ?? text.nonEmptyLines.last)?.truncated(to: 200) ?? "exit status \(status)"
     }
 }

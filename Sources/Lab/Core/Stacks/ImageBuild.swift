@@ -21,9 +21,9 @@ package struct ImageBuild {
             command.input = Data((build.dockerfile ?? "").utf8)
             let result = try await command.run()
             guard result.succeeded else {
-                let lines = (result.text + result.errorText).nonEmptyLines.suffix(20).map { "| \($0.printableLine)" }
-                throw LabError(
-                    stack.secrets.masking((["cannot build \(image.printableLine):"] + lines).joined(separator: "\n")))
+                let output = stack.secrets.masking(result.text + result.errorText)
+                let lines = output.nonEmptyLines.suffix(20).map { "| \($0.printableLine)" }
+                throw LabError((["cannot build \(image.printableLine):"] + lines).joined(separator: "\n"))
             }
         }
         var built = stack

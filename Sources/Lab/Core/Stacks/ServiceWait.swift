@@ -157,13 +157,13 @@ public struct ServiceWait {
         secrets.add(self.secrets)
         secrets.add(in: sample.services)
         for (index, service) in status.services.enumerated() {
-            status.services[index].reason = service.reason.map(secrets.masking)
-            status.services[index].earlierFailures = service.earlierFailures.map(secrets.masking)
+            status.services[index].reason = service.reason.map(secrets.masking(message:))
+            status.services[index].earlierFailures = service.earlierFailures.map(secrets.masking(message:))
             // A task without a node has no log.
             guard let task = service.failedTask, let manager,
                 sample.tasks.contains(where: { $0.id == task && $0.nodeID?.isEmpty == false })
             else { continue }
-            let command = "timeout 20 docker service logs --raw --tail 5 -- \(ShellWord.quote(task)) 2>&1 | tail --bytes 4000"
+            let command = "timeout 20 docker service logs --raw --tail 5 -- \(ShellWord.quote(task)) 2>&1 | cut --bytes -64000"
             let lines = (try? await text(of: command, on: manager)) ?? []
             status.services[index].output = lines.suffix(5).map { String(secrets.masking($0).prefix(300)) }
         }

@@ -31,19 +31,43 @@ extension Secrets {
     }
 }
 
+extension Step {
+    /// Returns the name for reports. A name that repeats the command is masked like it, and a title keeps its ordinary words.
+    func name(masking secrets: Secrets) -> String {
+        let isCommand =
+            switch action {
+            case .run(let command, _): command.contains(name) && !isScript
+            // The command of `lab run -- COMMAND` has no line in the lab file.
+            case .check: line == 0
+            default: false
+            }
+        return (isCommand ? secrets : secrets.distinctive).masking(name)
+    }
+}
+
 extension StepResult {
-    func masking(_ secrets: Secrets) -> StepResult {
+    /// Returns the result that all reports of a run are made from.
+    func masking(_ secrets: Secrets, of step: Step) -> StepResult {
         var result = self
-        result.name = secrets.masking(name)
+        result.name = step.name(masking: secrets)
         result.command = secrets.masking(command)
         result.output = secrets.masking(output)
-        result.verdict =
-            switch verdict {
-            case .passed, .skipped: verdict
-            case .failed(let mismatches):
-                .failed(mismatches.map { Mismatch(expected: secrets.masking($0.expected), actual: secrets.masking($0.actual)) })
-            case .error(let reason): .error(secrets.masking(reason))
-            }
+        result.verdict = verdict.masking(secrets)
         return result
+    }
+}
+
+extension StepResult.Verdict {
+    package func masking(_ secrets: Secrets) -> StepResult.Verdict {
+        switch self {
+        case .passed: .passed
+        case .skipped(let reason): .skipped(secrets.distinctive.masking(reason))
+        case .error(let reason): .error(secrets.masking(message: reason))
+        case .failed(let mismatches):
+            .failed(
+                mismatches.map {
+                    Mismatch(expected: secrets.masking(message: $0.expected), actual: secrets.masking(message: $0.actual))
+                })
+        }
     }
 }

@@ -5,10 +5,12 @@ import Foundation
 /// A variable is secret if its name says so, as `DB_PASSWORD` and `CI_JOB_TOKEN` do. The password in a URL is secret in any variable.
 public struct Secrets: Sendable {
     /// The names of the variables, by their values.
-    private var names: [String: String] = [:]
+    private(set) var names: [String: String] = [:]
+    /// The patterns that find each value in a text.
+    private(set) var patterns: [String: [SecretPattern]] = [:]
 
     /// Shorter values would match ordinary words and numbers.
-    private static let shortestValue = 5
+    static let shortestValue = 5
     private static let secretParts = ["TOKEN", "SECRET", "PASSWORD", "PASSWD", "PASSPHRASE", "CREDENTIAL", "APIKEY", "BEARER"]
     private static let secretEndings: Set<Substring> = ["KEY", "PASS", "PW", "PWD", "AUTH", "PAT", "JWT"]
     /// Variables with these endings say where a secret is, or how it is used.
@@ -50,18 +52,25 @@ public struct Secrets: Sendable {
         let value = value.trimmingCharacters(in: .whitespacesAndNewlines)
         guard value.count >= Self.shortestValue, names[value] == nil else { return }
         names[value] = name
+        patterns[value] = SecretPattern.all(for: value)
     }
 
-    public mutating func add(_ other: Secrets) { names.merge(other.names) { first, _ in first } }
+    public mutating func add(_ other: Secrets) {
+        names.merge(other.names) { first, _ in first }
+        patterns.merge(other.patterns) { first, _ in first }
+    }
 
-    /// Forgets the values that are part of names which a report has to show, such as the password `postgres` beside that image.
+    /// Forgets the values that would be masked in names which a report has to show, such as the password `postgres` beside that image.
     public mutating func remove(containedIn publicNames: [String]) {
-        names = names.filter { value, _ in !publicNames.contains { $0.contains(value) } }
+        let text = Array(publicNames.joined(separator: "\0").utf8)
+        names = names.filter { value, _ in SecretPattern(value).ranges(in: text).isEmpty }
     }
 
-    /// Replaces each secret by the name of its variable, as in `${DB_PASSWORD}`. It also finds those that a format has escaped.
-    public func masking(_ text: String) -> String {
-        replacing(in: text, forms: Self.escapedForms) { "${\($0)}" }
+    /// The secrets that cannot be mistaken for words or numbers. They are safe to mask in the program's own sentences.
+    public var distinctive: Secrets {
+        var secrets = self
+        secrets.names = names.filter { value, _ in !SecretPattern.isOrdinary(value) }
+        return secrets
     }
 
     /// Replaces each secret by a reference, from which ``restoring(_:isShell:)`` gets it back.
@@ -94,20 +103,5 @@ public struct Secrets: Sendable {
 
     private static func inDoubleQuotes(_ value: String) -> String {
         value.map { "\\\"$`".contains($0) ? "\\\($0)" : String($0) }.joined()
-    }
-
-    /// Returns a value as it is, and as it appears in shells, JSON, URLs, XML and Markdown.
-    private static func escapedForms(of value: String) -> [String] {
-        let unreserved = CharacterSet.alphanumerics.union(CharacterSet(charactersIn: "-._~"))
-        let json = value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n")
-        let xml = value.replacing("&", with: "&amp;").replacing("<", with: "&lt;").replacing(">", with: "&gt;").replacing(
-            "\"", with: "&quot;")
-        let markdown = value.map { ($0.isPunctuation || $0.isSymbol) && !"-.,:;/%()\"'".contains($0) ? "\\\($0)" : String($0) }
-            .joined()
-        let forms: Set = [
-            xml, markdown,
-            value, inDoubleQuotes(value), json, value.addingPercentEncoding(withAllowedCharacters: unreserved) ?? value,
-        ]
-        return forms.sorted { $0.count > $1.count }
     }
 }

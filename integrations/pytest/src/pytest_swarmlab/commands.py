@@ -46,7 +46,7 @@ def capture(command: Sequence[str], title: str, timeout: float, environment: Map
                     reason = (
                         f"printed more than {MAX_OUTPUT >> 20} MiB" if len(output) > MAX_OUTPUT else f"did not end within {timeout:g} s"
                     )
-                    raise CommandFailed(f"{title} {reason}:\n{_text(output[-4000:])}")
+                    raise CommandFailed(f"{title} {reason}:\n{excerpt(_text(output))}")
     finally:
         with process:
             process.kill()
@@ -60,8 +60,13 @@ def run(*command: str, timeout: float = 900, variables: Mapping[str, str] | None
     environment.update(variables or {}, LAB_INSTANCE="")
     done = capture(command, shlex.join(command), timeout, environment)
     if done.status != 0:
-        raise CommandFailed(f"{shlex.join(command)} ended with {done.status}:\n{done.output[-4000:]}")
+        raise CommandFailed(f"{shlex.join(command)} ended with {done.status}:\n{excerpt(done.output)}")
     return done.stdout
+
+
+def excerpt(output: str, length: int = 4000) -> str:
+    """Returns the end of an output. The ellipsis lets `lab` recognize the rest of a secret that is cut."""
+    return output if len(output) <= length else f"…{output[-length:]}"
 
 
 def _text(data: bytearray) -> str:

@@ -228,12 +228,16 @@ def _swarmlab_swarm(request: pytest.FixtureRequest, swarmlab_pool: Pool) -> Iter
 # The newer `wrapper=True` would break every test run with the pluggy of Debian 12.
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
 def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Result[pytest.TestReport], None]:
-    """Adds the state of the swarm to the report of a failed test."""
+    """Masks secrets in the report of a failed test, and adds the state of the swarm."""
     report = (yield).get_result()
-    swarm = item.config.stash.get(current, None)
+    # The teardown has already given the swarm back.
+    swarm = item.config.stash.get(current, None) or item.stash.get(current, None)
     # The test itself may only use fixtures that use the swarm.
     if swarm is None or "swarm" not in getattr(item, "fixturenames", ()):
         return
+    item.stash[current] = swarm
+    if report.failed:
+        mask_secrets(report, swarm, item.config)
     # The journals begin with the fixtures, which often deploy the service.
     start = item.stash.setdefault(started, call.start)
     if report.failed and report.when != "teardown":
@@ -252,6 +256,16 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
         terminalreporter.write_line(f"::{token}::")
     if file and not config.getoption("--swarmlab-steps") and (count := describe(config).get("steps")):
         terminalreporter.write_line(f"swarmlab: skipped the {count} steps of {file}; --swarmlab-steps runs them before the tests")
+
+
+def mask_secrets(report: pytest.TestReport, swarm: Swarm, config: pytest.Config) -> None:
+    from .commands import CommandFailed
+    from .masking import mask_report
+
+    try:
+        mask_report(report, swarm, config)
+    except (CommandFailed, OSError) as error:
+        report.sections.append(("swarm", f"secrets in this report are not masked: {error}"))
 
 
 def add_evidence(report: pytest.TestReport, swarm: Swarm, config: pytest.Config, seconds: float, phase_start: float) -> None:

@@ -4,7 +4,7 @@ import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable
 
-from .commands import CommandFailed, Result
+from .commands import CommandFailed, Result, excerpt
 
 TIMEOUT = 60.0
 NOT_FOUND = 127
@@ -42,18 +42,18 @@ class Shell(ABC):
     def succeed(self, command: str, timeout: float = TIMEOUT, *, strict: bool | None = None) -> str:
         result = self._run(command, timeout, strict=self._is_strict(strict))
         if result.status != 0:
-            raise CommandFailed(f"{self.name}: `{command}` ended with {result.status}:\n{result.output[-4000:]}")
+            raise CommandFailed(f"{self.name}: `{command}` ended with {result.status}:\n{excerpt(result.output)}")
         return result.stdout
 
     def fail(self, command: str, timeout: float = TIMEOUT, *, strict: bool | None = None) -> str:
         """Returns both kinds of output: the reason is usually on standard error."""
         result = self._run(command, timeout, strict=self._is_strict(strict))
         if result.status == 0:
-            raise CommandFailed(f"{self.name}: `{command}` succeeded:\n{result.output[-4000:]}")
+            raise CommandFailed(f"{self.name}: `{command}` succeeded:\n{excerpt(result.output)}")
         if self._is_lost(result):
-            raise CommandFailed(f"{self.name} does not answer, so `{command}` has no result:\n{result.output[-4000:]}")
+            raise CommandFailed(f"{self.name} does not answer, so `{command}` has no result:\n{excerpt(result.output)}")
         if result.status == NOT_FOUND or ": command not found" in result.output:
-            raise CommandFailed(f"{self.name}: `{command}` needs a program that was not found:\n{result.output[-4000:]}")
+            raise CommandFailed(f"{self.name}: `{command}` needs a program that was not found:\n{excerpt(result.output)}")
         return result.output
 
     def wait_until_succeeds(self, command: str, timeout: float = TIMEOUT, *, strict: bool | None = None) -> str:

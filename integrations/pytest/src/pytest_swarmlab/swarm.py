@@ -5,6 +5,7 @@ import math
 import re
 import shlex
 import subprocess
+import tempfile
 import time
 import uuid
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -335,6 +336,16 @@ class Swarm:
         if checkpoint:
             options.append("--checkpoint")
         return Path(self.lab("evidence", *options).splitlines()[0])
+
+    def mask(self, captured: Sequence[str], own: Sequence[str] = ()) -> tuple[list[str], list[str]]:
+        """Returns texts without the lab's secrets. Those in `own` are not from outside, and keep passwords that are ordinary words."""
+        # A lone surrogate, as in an undecodable file name, would be invalid JSON.
+        request = json.dumps({"captured": captured, "own": own}, ensure_ascii=False).encode(errors="replace")
+        with tempfile.NamedTemporaryFile(suffix=".json") as file:
+            file.write(request)
+            file.flush()
+            answer = json.loads(self.lab("evidence", f"--mask={file.name}"))
+        return answer["captured"], answer["own"]
 
     def report(self) -> str:
         """Nodes, services, and tasks with their errors."""

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from types import TracebackType
 from typing import Self
 
-from .commands import CommandFailed, capture
+from .commands import CommandFailed, capture, excerpt
 from .shell import TIMEOUT
 
 Write = str | Callable[[int], object]
@@ -54,7 +54,7 @@ class Writes:
         try:
             while not self.acknowledged:
                 if time.monotonic() > end or self._writing.done():
-                    raise CommandFailed(f"no write was acknowledged within {self._timeout:g} s: {self._last_failure}")
+                    raise CommandFailed(f"no write was acknowledged within {self._timeout:g} s:\n{self._last_failure}")
                 time.sleep(0.02)
         except BaseException:
             self._stop()
@@ -104,7 +104,7 @@ class Writes:
                 parts = [result] if isinstance(result, str | bytes) else list(result)
             except Exception as error:  # the store may still be starting
                 if time.monotonic() > end:
-                    raise CommandFailed(f"the writes cannot be read after {self._timeout:g} s: {error}") from error
+                    raise CommandFailed(f"the writes cannot be read after {self._timeout:g} s:\n{error}") from error
                 time.sleep(0.25)
                 continue
             texts = (part.decode(errors="replace") if isinstance(part, bytes) else str(part) for part in parts)
@@ -113,5 +113,5 @@ class Writes:
     def _shell(self, command: str, timeout: float) -> str:
         done = capture(["bash", "-e", "-o", "pipefail", "-c", command], f"`{command}`", timeout, self._environment)
         if done.status != 0:
-            raise CommandFailed(f"`{command}` ended with {done.status}: {done.output[-500:]}")
+            raise CommandFailed(f"`{command}` ended with {done.status}:\n{excerpt(done.output, 500)}")
         return done.stdout

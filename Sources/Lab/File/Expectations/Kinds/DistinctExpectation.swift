@@ -38,7 +38,7 @@ extension DistinctExpectation: Condition {
             return [Mismatch(expected: "the \(seen.count) values to repeat in the same order", actual: "none of them repeats")]
         }
         guard rotating, let odd = values.indices.first(where: { values[$0] != seen[$0 % seen.count] }) else { return [] }
-        let actual = "number \(odd + 1) is \(values[odd]), not \(seen[odd % seen.count])"
+        let actual = "number \(odd + 1) is \(values[odd].quoted()), not \(seen[odd % seen.count].quoted())"
         return [Mismatch(expected: "the \(seen.count) values to repeat in the same order", actual: actual)]
     }
 }

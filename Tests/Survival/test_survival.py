@@ -46,7 +46,7 @@ def test_any_program_is_told_of_its_files_outside_of_volumes_and_of_its_forced_e
         json.dumps({"services": {"web": {"image": "busybox", "command": ["sh", "-c", keeper], "stop_grace_period": "2s"}}})
     )
     report = survive("--managers=1", "--only=update", "--no-advice")
-    assert (causes(report), report["exitStatus"]) == (["outsideData web", "killed web"], 0)
+    assert (causes(report), report["exitStatus"]) == (["outsideData web", "killed web"], 1)
     assert report["causes"][0]["harms"][0]["text"] == "web lost /srv/orders, outside of its volumes"
 
 

@@ -26,6 +26,7 @@ package struct StackInspection: Sendable {
         let dangers = Danger.all(in: stack).filter { danger in
             !options.accepted.contains { $0.covers(Acceptance.danger, of: danger.service, in: nil) }
         }
-        return (dangers.map { "Danger: \($0.line(in: stack))" } + layout.notes).map(options.secrets(of: stack).masking)
+        let secrets = options.secrets(of: stack).distinctive
+        return (dangers.map { "Danger: \($0.line(in: stack))" } + layout.notes).map { secrets.masking($0) }
     }
 }

@@ -41,7 +41,7 @@ package struct SurvivalRun: Sendable {
                 "--probe \(options.secrets(of: stack).masking(wish.text)): the stack has no such service, only \(services.map(\.name).prefix(20).joined(separator: ", "))"
             )
         }
-        let secrets = options.secrets(of: stack)
+        let secrets = options.secrets(of: stack).distinctive
         self.labs.events = { event in
             if case .note(let text) = event { labs.events(.note(secrets.masking(text))) } else { labs.events(event) }
         }
@@ -119,10 +119,13 @@ package struct SurvivalRun: Sendable {
     func investigate(_ deployment: Deployment, on swarm: any TrialSwarm, beside queue: SwarmQueue, since start: Date) async throws
         -> SurvivalReport
     {
-        var surveyor = Surveyor(of: deployment, services: ServiceOutline.all(in: stack), options: options)
+        var surveyor = Surveyor(
+            of: deployment, services: ServiceOutline.all(in: stack), options: options, secrets: options.secrets(of: stack))
         let survey = try await surveyor.run()
         let plan = try options.plan(for: survey.services, on: layout)
-        for probe in survey.probes { labs.events(.note("Probe of \(probe.service): \(probe.summary)")) }
+        for probe in survey.probes {
+            labs.events(.note("Probe of \(probe.service): \(probe.summary(masking: survey.secrets))"))
+        }
         labs.events(.note("\(plan.trials.count.counted("trial")) on swarms of \(layout.nodes.count.counted("machine"))"))
         var report = SurvivalReport(
             stack: stack, files: files, layout: layout, survey: survey, plan: plan, topology: deployment.lab.topology,

@@ -57,6 +57,29 @@ import Testing
         #expect(try JSONSerialization.jsonObject(with: Data(report.json().utf8)) is [String: Any])
     }
 
+    @Test(arguments: ["order", "tests", "failure", "survive", "class", "rollback"])
+    func `a password that is an ordinary word changes no report`(word: String) throws {
+        let project = try Project("services: {web: {image: nginx, environment: [DB_PASSWORD]}}", [".env": "DB_PASSWORD=\(word)"])
+        let report = try failedReport(project)
+        _ = try ReportFiles(in: project.folder, inputs: []).write(report)
+        let files = try ["survive.html", "survive.override.yaml"].map {
+            try String(contentsOf: project.folder.appending(path: $0), encoding: .utf8)
+        }
+        for text in files + [report.text, report.markdown, report.junit, try report.json()] {
+            #expect(!text.contains("PASSWORD"))
+        }
+    }
+
+    @Test func `no report shows a strong password`() throws {
+        let project = try Project(web: "environment: {DB_PASSWORD: 'c4nary<&\"_*'}")
+        let report = try failedReport(project, text: "login with c4nary<&\"_* failed")
+        _ = try ReportFiles(in: project.folder, inputs: []).write(report)
+        let page = try String(contentsOf: project.folder.appending(path: "survive.html"), encoding: .utf8)
+        for text in [page, report.text, report.markdown, report.junit, try report.json()] {
+            #expect(text.contains("PASSWORD") && !text.contains("c4nary"))
+        }
+    }
+
     @Test func `files of the user, and an override that is an input, stay as they are`() throws {
         let project = try Project("services: {web: {image: nginx}}", ["survive.html": "mine"])
         let report = try failedReport(project)

@@ -4,10 +4,16 @@ import MachineHost
 import Processes
 
 /// Asks the nodes of a lab about the containers of tasks, for facts that managers do not have.
-struct ContainerInquiry: Sendable {
+package struct ContainerInquiry: Sendable {
     let lab: Workspace
     let nodes: [SwarmNode]
     let machines: [FleetMachine]
+
+    package init(lab: Workspace, nodes: [SwarmNode], machines: [FleetMachine]) {
+        self.lab = lab
+        self.nodes = nodes
+        self.machines = machines
+    }
 
     /// Returns the machine of a task's node; nil if the task has no node, or one outside of the lab.
     func machine(of task: SwarmTask) -> FleetMachine? {

@@ -5,17 +5,24 @@ import Processes
 ///
 /// Docker names that cause only after an exit status other than 0. A server that ends properly at SIGTERM, such as nginx, therefore looks
 /// like a job that has finished, and only its node knows better.
-struct HealthStops: Sendable {
+package struct HealthStops: Sendable {
     /// By the ID of each complete task whose node has answered, true if it was unhealthy.
     private var wasUnhealthy: [String: Bool] = [:]
     /// By the ID of each other complete task, the machine that owes the answer.
     private var silentMachines: [String: String] = [:]
 
+    package init() {}
+
+    /// Returns true if ``marking(_:asking:)`` has to ask a node.
+    package func hasQuestions(about sample: SwarmSample) -> Bool { !unknownTasks(in: sample).isEmpty }
+
+    private func unknownTasks(in sample: SwarmSample) -> [SwarmTask] {
+        sample.tasks.filter { $0.status.state == "complete" && $0.status.container?.id != nil && wasUnhealthy[$0.id] == nil }
+    }
+
     /// Returns the sample with such tasks as failed ones.
-    mutating func marking(_ sample: SwarmSample, asking inquiry: ContainerInquiry) async -> SwarmSample {
-        let unknown = sample.tasks.filter {
-            $0.status.state == "complete" && $0.status.container?.id != nil && wasUnhealthy[$0.id] == nil
-        }
+    package mutating func marking(_ sample: SwarmSample, asking inquiry: ContainerInquiry) async -> SwarmSample {
+        let unknown = unknownTasks(in: sample)
         let script = ShellScript(PackageResources.container_health_sh)
         let answers = await inquiry.answers(of: script, about: unknown, within: .seconds(15))
         silentMachines = [:]

@@ -4,7 +4,7 @@ struct Damage: Sendable, Equatable {
     enum Kind: String, Sendable, CaseIterable {
         /// A task has not ended within its grace period.
         case killed
-        /// A task has failed its health check while another service was away.
+        /// The swarm has stopped a task because its health check failed.
         case unhealthy
         /// A task has not started, because its node lacks the image.
         case missingImage
@@ -29,11 +29,11 @@ struct Damage: Sendable, Equatable {
         case down
 
         /// True if the stack has not survived.
-        var isFatal: Bool { !isDiagnosis && self != .paused && self != .waiting }
-        /// True if it tells how a program behaves, and not how the stack has come through.
+        var isFatal: Bool { ![.killed, .unhealthy, .missingImage, .paused, .waiting].contains(self) }
+        /// True if it shows how a program behaves. It leaves the deployment usable, and no remedy is judged by it.
         var isDiagnosis: Bool { [.killed, .unhealthy, .missingImage, .outsideData].contains(self) }
         /// True if a slow computer cannot be the cause.
-        var isCertain: Bool { [.sharedVolume, .lostWrites, .lostData].contains(self) }
+        var isCertain: Bool { [.sharedVolume, .lostWrites, .lostData, .outsideData].contains(self) }
     }
 
     let kind: Kind
@@ -42,6 +42,8 @@ struct Damage: Sendable, Equatable {
     let text: String
     /// The name of the volume, or the path of the directory, whose data are lost; nil if it has no name.
     var volume: String?
+    /// True if a task was unhealthy while a service that it needs was away.
+    var isDependent = false
 
     var isFatal: Bool { kind.isFatal }
 }

@@ -32,14 +32,17 @@ struct Probe: Sendable, Hashable {
     var headers: [Header] = []
     /// The status of the healthy service.
     var status: Int?
-    /// The value of `--probe`, without a password; nil for a probe that the stack implies.
+    /// The value of `--probe`, without secrets; nil for a probe that the stack implies.
     var wish: String?
     /// The other services in whose absence the probe fails.
     var needs: Set<String> = []
 
     func concerns(_ service: String) -> Bool { service == self.service || needs.contains(service) }
 
-    var url: String { "\(scheme.rawValue)://\(host ?? "NODE"):\(port.number)\(scheme == .tcp ? "" : path)" }
+    /// Returns the address for people. Its path may have a token from the user or from a redirect.
+    func url(masking secrets: Secrets) -> String {
+        "\(scheme.rawValue)://\(host ?? "NODE"):\(port.number)\(scheme == .tcp ? "" : secrets.masking(path))"
+    }
 
     func accepts(status: Int) -> Bool { status < 500 && (status != 404 || acceptsNotFound) }
 }

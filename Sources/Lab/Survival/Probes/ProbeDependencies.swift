@@ -54,10 +54,11 @@ struct ProbeDependencies {
                 continue
             }
             let answer = probe.status.map { "answers with \($0)" } ?? "answers"
+            let url = probe.url(masking: survey.secrets)
             let reason =
                 !working.contains(index)
-                ? "\(probe.url) has not recovered from the short absence of another service"
-                : "\(probe.url) \(answer) also while \(probe.service) is away: probe a page that needs it, "
+                ? "\(url) has not recovered from the short absence of another service"
+                : "\(url) \(answer) also while \(probe.service) is away: probe a page that needs it, "
                     + "and give a login as https://USER:PASSWORD@HOST/PATH or with --header"
             if let wish = probe.wish { throw LabError("--probe \(wish) shows nothing, because \(reason)") }
             result.blindSpots.append(.init(service: probe.service, reason: reason))

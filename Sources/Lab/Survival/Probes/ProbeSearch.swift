@@ -28,6 +28,7 @@ struct ProbeSearch: Sendable {
     /// The time that servers get to begin answering.
     let startTime: Duration
     var headers: [Header] = []
+    var secrets = Secrets()
 
     /// The reason for the blind spot of a service that no client outside can ask directly.
     static let withoutPort = "it publishes no fixed TCP port, and has no route of Traefik with a port"
@@ -111,12 +112,13 @@ struct ProbeSearch: Sendable {
     }
 
     private func fulfil(_ wish: ProbeWish) async throws -> Probe {
+        let shown = secrets.masking(wish.text)
         guard let port = ports.first(where: { $0.number == wish.port }),
             let owner = services.first(where: { $0.fullName == port.owner })
         else {
             let known =
                 ports.isEmpty ? "it publishes none" : "it publishes \(ports.map { "\($0.number)" }.joined(separator: ", "))"
-            throw LabError("--probe \(wish.text): the stack does not publish the TCP port \(wish.port); \(known)")
+            throw LabError("--probe \(shown): the stack does not publish the TCP port \(wish.port); \(known)")
         }
         let routed = services.first { service in
             TraefikRoute(labels: service.labels).map { ($0.host ?? wish.host) == wish.host && wish.path.hasPrefix($0.path) }
@@ -129,11 +131,11 @@ struct ProbeSearch: Sendable {
             Probe(
                 service: service, port: port, scheme: $0, host: wish.host, path: wish.path,
                 headers: wish.login.map { [$0] } ?? [],
-                wish: wish.text)
+                wish: shown)
         }
         switch try await first(of: candidates, isWished: true) {
         case .found(let probe, _): return probe
-        case .failed(let spot): throw LabError("--probe \(wish.text) fails before any trial: \(spot.reason)")
+        case .failed(let spot): throw LabError("--probe \(shown) fails before any trial: \(spot.reason)")
         }
     }
 
@@ -163,7 +165,7 @@ struct ProbeSearch: Sendable {
                 }
                 if spot?.isOutage != true {
                     spot = BlindSpot(
-                        service: probe.service, reason: "\(probe.url) answers with \(response.status)",
+                        service: probe.service, reason: "\(probe.url(masking: secrets)) answers with \(response.status)",
                         isOutage: response.status >= 500)
                 }
             }

@@ -1,5 +1,6 @@
 import Basics
 import LabCore
+import LabFile
 import MachineHost
 
 /// The facts that a first deployment shows: which services keep running, how they can be asked, and where they keep data.
@@ -43,6 +44,8 @@ struct Survey: Sendable {
     var data: [String: [DataMount]] = [:]
     /// The services with a writable volume, even one of their image that is still empty.
     var withVolumes: Set<String> = []
+    /// The services whose tasks have written files outside of their mounts.
+    var withOwnFiles: Set<String> = []
     /// The services with a health check, in the file or in their image.
     var checked: Set<String> = []
     /// The other services without which a health check fails, by the names of services.
@@ -55,6 +58,8 @@ struct Survey: Sendable {
     var engineVersion = ""
     var notes: [String] = []
     var chosenRequestTimeout: Duration?
+    /// The values to mask in all text from services, tasks and commands, as soon as it is captured.
+    var secrets = Secrets()
 
     /// The time after which a request has failed. An emulated machine that starts a task answers after seconds.
     var requestTimeout: Duration { chosenRequestTimeout ?? .seconds(isEmulated ? 10 : 2) }

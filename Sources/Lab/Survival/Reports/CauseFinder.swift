@@ -152,7 +152,8 @@ struct CauseFinder {
             return isNeedless ? Key(.boundToNode, of: service) : nil
         case .outsideData: return Key(.outsideData, of: service)
         case .missingImage: return Key(.missingImage, of: service)
-        case .unhealthy: return Key(.dependentCheck, of: service)
+        case .unhealthy:
+            return Key(damage.isDependent || survey.checkNeeds[service] != nil ? .dependentCheck : .unhealthy, of: service)
         case .killed: return Key(.killed, of: service)
         }
     }
@@ -199,8 +200,8 @@ struct CauseFinder {
             return cause(at: "deploy.update_config", "a broken release of \(name) is not stopped in time")
         case .outsideData:
             return cause(
-                at: "volumes", "\(name) writes data outside of its volumes", "mount a named volume there, if you need these files"
-            )
+                at: "volumes", "\(name) writes data outside of its volumes",
+                "mount a named volume there, or accept the finding outside_data if you do not need these files")
         case .rolloutOutage:
             return cause(at: "deploy.update_config", "requests fail during an update\(name.isEmpty ? "" : " of \(name)")")
         case .restartOutage: return cause(at: "deploy.replicas", "requests fail until a task of \(name) has started again")
@@ -211,6 +212,10 @@ struct CauseFinder {
                 at: "healthcheck.test",
                 "the health check of \(name) needs \(needs), so the swarm kills \(name) during that outage",
                 "let the check test only \(name) itself")
+        case .unhealthy:
+            return cause(
+                at: "healthcheck.test", "the swarm stops tasks of \(name) because their health check fails",
+                "fix what the check reports, or raise its start_period, timeout or retries")
         case .killed:
             return cause(
                 at: "command", "\(name) does not end on its stop signal, and is killed",

@@ -42,7 +42,7 @@ struct HTMLReport {
             </main></body></html>
 
             """
-        return page.source
+        return page.source(masking: report.distinctiveSecrets)
     }
 
     private func list(_ notes: [String]) -> Markup {

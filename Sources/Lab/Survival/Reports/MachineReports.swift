@@ -28,9 +28,14 @@ extension SurvivalReport {
             let mismatches = objections.map { Mismatch(expected: "a sound stack before any trial", actual: $0) }
             cases.append(StepResult(number: cases.count + 1, name: "probes", verdict: .failed(mismatches)))
         }
+        let secrets = distinctiveSecrets
+        for index in cases.indices {
+            cases[index].verdict = cases[index].verdict.masking(secrets)
+            cases[index].output = secrets.masking(cases[index].output)
+        }
         let run = RunReport(
             lab: stack.name, orchestrator: topology.orchestrator, started: started, duration: duration, results: cases)
-        return secrets.masking(JUnit.document(run))
+        return JUnit.document(run)
     }
 
     /// The report as one JSON object. `docs/guides/survive.md` describes its keys.
@@ -59,7 +64,10 @@ extension SurvivalReport {
             ]
         }
         let probes: [[String: Any]] = survey.probes.map {
-            ["service": $0.service, "url": $0.url, "status": $0.status ?? NSNull(), "needs": $0.needs.sorted()]
+            [
+                "service": $0.service, "url": $0.url(masking: survey.secrets), "status": $0.status ?? NSNull(),
+                "needs": $0.needs.sorted(),
+            ]
         }
         let dangers: [[String: Any]] = dangers.map {
             [
@@ -68,7 +76,7 @@ extension SurvivalReport {
             ]
         }
         let scope: [String: Any] = [
-            "command": options.commandLine, "files": files.map { $0.path(from: .currentDirectory()) }, "images": survey.images,
+            "command": command, "files": files.map { $0.path(from: .currentDirectory()) }, "images": survey.images,
             "inside": survey.insidePorts, "databases": survey.stores.map(\.service),
             "notTried": (plan.unchosen + plan.omitted).map(\.id),
             "dangers": dangers, "trialsWithAdvice": resultsWithAdvice.map(object), "droppedAdvice": droppedAdvice,
@@ -86,7 +94,7 @@ extension SurvivalReport {
             "notes": notes + reservations + objections,
         ]
         let data = try JSONSerialization.data(
-            withJSONObject: Self.masking(secrets, in: report.merging(scope) { $1 }),
+            withJSONObject: Self.masking(distinctiveSecrets, in: report.merging(scope) { $1 }),
             options: [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes])
         return String(decoding: data, as: UTF8.self)
     }

@@ -49,7 +49,7 @@ package struct ReportFiles {
         }
 
         let html = HTMLReport(report: report, style: style, overrideFile: changes.isEmpty ? nil : override)
-        try save(report.secrets.masking(html.text), as: page)
+        try save(html.text, as: page)
         return lines + ["Wrote \(shown(page)), with a time line of each trial"]
     }
 
@@ -73,10 +73,9 @@ package struct ReportFiles {
         // Docker's client wants the same version in all files.
         let version = Self.outdatedVersion(of: stack) == nil ? stack.version : Self.version
         let text = try StackOverride(changes.map(\.remedy.override)).text(version: version)
-        // Compose gives the variables their values again.
-        var variables = Secrets(among: stack.variables)
-        variables.remove(containedIn: stack.services.map(\.key) + stack.images)
-        return Self.comment(comments.map(report.secrets.masking)) + variables.masking(text)
+        // The settings need no masking, because remedies never copy a secret.
+        let secrets = report.distinctiveSecrets
+        return Self.comment(comments.map { secrets.masking($0) }) + text
     }
 
     private static func comment(_ lines: [String]) -> String {

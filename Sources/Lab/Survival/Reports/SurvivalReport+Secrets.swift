@@ -14,6 +14,12 @@ extension SurvivalOptions {
 }
 
 extension SurvivalReport {
-    /// The values that no form of the report may show.
-    package var secrets: Secrets { options.secrets(of: stack) }
+    /// The command line, without the secrets in the queries of its probes.
+    var command: String {
+        let secrets = options.secrets(of: stack)
+        return options.commandLine.replacing(#/\?\S+/#) { secrets.masking(String($0.output)) }
+    }
+
+    /// The secrets that each formatter masks in each value. The ordinary ones are masked where the trials capture text.
+    var distinctiveSecrets: Secrets { options.secrets(of: stack).distinctive }
 }

@@ -16,13 +16,13 @@ extension SurvivalReport {
     var origin: [String] {
         func names(_ files: [URL]) -> String { files.map { $0.path(from: .currentDirectory()) }.joined(separator: ", ") }
         let former = options.former.map { "; former release: \(names($0.files))" } ?? ""
-        return ["Date: \(started.formatted(.iso8601))", "Command: \(options.commandLine)", "Files: \(names(files))\(former)"]
+        return ["Date: \(started.formatted(.iso8601))", "Command: \(command)", "Files: \(names(files))\(former)"]
     }
 
     /// A line for each service, with its image and with all that the trials check.
     var coverage: [String] {
         survey.services.map { service in
-            var checks = survey.probes.filter { $0.concerns(service.name) }.map(\.summary)
+            var checks = survey.probes.filter { $0.concerns(service.name) }.map { $0.summary(masking: survey.secrets) }
             if let store = survey.store(service.name) {
                 checks.append("writes to \(store.kind.rawValue), read back")
             } else if checks.isEmpty, let port = survey.insidePorts[service.name] {
@@ -159,9 +159,6 @@ extension SurvivalReport {
         let silent = survey.services.count { !survey.isAsked($0.name) }
         let verdicts = results.map(verdict)
         if !dangers.isEmpty { return "its file shows \(dangers.count.counted("danger"))" }
-        if results.flatMap(\.damages).contains(where: { $0.kind == .outsideData }) {
-            return "it loses files outside of its volumes"
-        }
         if silent > 0 { return "\(silent.counted("service")) cannot be probed" }
         if verdicts.contains(.unknown) { return "not all trials are conclusive" }
         return verdicts.contains(.accepted) ? "with accepted findings" : nil
@@ -242,10 +239,10 @@ extension SurvivalReport.Verdict {
 
 extension Probe {
     /// The address with the status of the healthy service.
-    var summary: String {
+    func summary(masking secrets: Secrets) -> String {
         let details = [status.map { "status \($0)" }, headers.contains(.forwardedHTTPS) ? "as if TLS had ended before" : nil]
             .compactMap(\.self)
-        return url + (details.isEmpty ? "" : " (\(details.joined(separator: ", ")))")
+        return url(masking: secrets) + (details.isEmpty ? "" : " (\(details.joined(separator: ", ")))")
     }
 }
 

@@ -32,18 +32,19 @@ extension SurvivalReport {
         }
         lines += ["", "Checked:"] + coverage.map { "    \($0)" }
         lines += [""] + notes + reservations + objections + [conclusion]
-        return secrets.masking(lines.map(\.printableLine).joined(separator: "\n"))
+        let secrets = distinctiveSecrets
+        return lines.map { secrets.masking($0).printableLine }.joined(separator: "\n")
     }
 
     /// The report for the summary of a job in CI.
     package var markdown: String {
-        func row(_ cells: [String]) -> String {
-            "| " + cells.map { GitHubReport.cell($0.printableLine) }.joined(separator: " | ") + " |"
-        }
-        func list(_ items: [String]) -> [String] { items.map { "* " + GitHubReport.cell($0.printableLine) } + [""] }
-        var lines = ["### " + GitHubReport.cell(conclusion), ""]
+        let secrets = distinctiveSecrets
+        func escaped(_ text: String) -> String { GitHubReport.cell(secrets.masking(text).printableLine) }
+        func row(_ cells: [String]) -> String { "| " + cells.map(escaped).joined(separator: " | ") + " |" }
+        func list(_ items: [String]) -> [String] { items.map { "* " + escaped($0) } + [""] }
+        var lines = ["### " + escaped(conclusion), ""]
         for card in cards {
-            lines += ["#### " + GitHubReport.cell("\(card.mark): \(card.title)".printableLine), ""]
+            lines += ["#### " + escaped("\(card.mark): \(card.title)"), ""]
             lines += list(card.rows.flatMap { row in row.lines.map { "\(row.label): \($0)" } })
         }
         lines += ["#### Trials", ""] + list(objections + [adviceSummary].compactMap(\.self))
@@ -52,6 +53,6 @@ extension SurvivalReport {
             row([verdict(of: $0).mark, $0.trial.title] + figures(of: $0) + [comments(on: $0).joined(separator: "; ")])
         }
         lines += [""] + list(reservations + [setting] + origin + coverage + notes)
-        return secrets.masking(lines.joined(separator: "\n"))
+        return lines.joined(separator: "\n")
     }
 }

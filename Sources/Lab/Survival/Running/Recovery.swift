@@ -1,5 +1,6 @@
 import DockerAPI
 import LabCore
+import LabFile
 
 /// Judges from samples whether a swarm has replaced the tasks that it lost, is still at work, or has given up.
 struct Recovery {
@@ -33,11 +34,16 @@ struct Recovery {
     private var states: [String: String] = [:]
     /// The numbers of failures since the first sample, by service and replica.
     private var failures: [[String]: Int] = [:]
+    private let secrets: Secrets
 
     /// A replica that has failed this often is in a loop, and its restarts are no progress.
     private static let maxFailures = 3
 
-    init(_ goal: Goal, at time: Double) { (self.goal, lastProgress) = (goal, time) }
+    init(_ goal: Goal, at time: Double, secrets: Secrets = Secrets()) {
+        self.goal = goal
+        self.secrets = secrets
+        lastProgress = time
+    }
 
     var isLooping: Bool { failures.values.contains { $0 >= Self.maxFailures } }
 
@@ -92,7 +98,7 @@ struct Recovery {
     private func reason(for name: String, in sample: SwarmSample) -> String {
         guard let service = sample.service(name) else { return "the service is gone" }
         let tasks = sample.tasks.filter { $0.serviceID == service.id }
-        if let error = tasks.first(where: \.isBlocked)?.status.error { return String(error.prefix(200)) }
+        if let error = tasks.first(where: \.isBlocked)?.status.error { return String(secrets.masking(error).prefix(200)) }
         switch service.updateStatus?.state {
         case "paused": return "its update is paused"
         case "rollback_paused": return "its rollback is paused"
@@ -102,6 +108,6 @@ struct Recovery {
         if tasks.contains(where: { $0.isWanted && $0.isBroken }) { return "the swarm keeps the broken release" }
         guard tasks.contains(where: { $0.isWanted && $0.status.state != "running" }) else { return "the swarm starts no new one" }
         let last = tasks.filter(\.hasEnded).max { $0.version.index < $1.version.index }
-        return last?.status.error.map { "they keep failing (\($0.prefix(200)))" } ?? "they do not start"
+        return last?.status.error.map { "they keep failing (\(secrets.masking($0).prefix(200)))" } ?? "they do not start"
     }
 }

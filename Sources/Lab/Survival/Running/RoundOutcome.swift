@@ -43,7 +43,11 @@ struct RoundOutcome: Sendable {
     func addingLosses(to repetitions: [TrialResult]) -> [TrialResult] {
         var merged = repetitions
         func add(_ loss: Damage, at index: Int) {
-            guard merged[index].error == nil else { return }
+            if let error = merged[index].error {
+                merged[index] = results[index]
+                merged[index].damages = []
+                merged[index].remarks.append("a repetition had no result: \(error)")
+            }
             let isKnown = merged[index].damages.contains { $0.kind == loss.kind && $0.service == loss.service }
             if !isKnown { merged[index].damages.append(loss) }
         }

@@ -13,7 +13,7 @@ struct Surveyor {
     private var readOnlyStores: [Survey.Store] = []
 
     /// - Parameter deployment: one in which all services run.
-    init(of deployment: Deployment, services: [ServiceOutline], options: SurvivalOptions) {
+    init(of deployment: Deployment, services: [ServiceOutline], options: SurvivalOptions, secrets: Secrets) {
         lab = deployment.lab
         self.options = options
         let lasting = Set(deployment.status.services.filter { !$0.hasFinished && $0.running > 0 }.map(\.name))
@@ -22,6 +22,7 @@ struct Surveyor {
             "\($0.name) does not keep running, so it has no trials"
         }
         survey.chosenRequestTimeout = options.requestTimeout
+        survey.secrets = secrets
     }
 
     /// - Throws: ``LabError`` if a probe or a command of the user fails although nothing has happened.
@@ -36,8 +37,7 @@ struct Surveyor {
         for store in readOnlyStores { survey.add(readOnly: store, isReplica: try await isReplica(store)) }
         if !options.commands.isEmpty {
             lab.events(.note("Trying your commands while nothing happens"))
-            try await UserWorkload(options.commands, of: nil, in: lab, timeouts: (survey.requestTimeout * 3, options.timeout))
-                .rehearse(within: survey.patience)
+            try await UserWorkload(options, of: nil, in: lab, survey: survey).rehearse(within: survey.patience)
         }
         // This comes late, because a service may not recover from the absence of another one.
         let checked = try await ProbeDependencies(lab: lab, survey: survey, addresses: nodes.map(\.address)).check()
@@ -79,7 +79,8 @@ struct Surveyor {
         let (services, addresses) = (survey.services, nodes.map(\.address))
         let search = ProbeSearch(
             services: services, ports: ProbeSearch.ports(of: try await lab.sample().services), addresses: addresses,
-            timeout: survey.requestTimeout, startTime: min(options.timeout, .seconds(60)), headers: options.headers)
+            timeout: survey.requestTimeout, startTime: min(options.timeout, .seconds(60)), headers: options.headers,
+            secrets: survey.secrets)
         let found = try await search.run(wishes: options.probes)
         survey.startTime += found.delay
         (survey.probes, survey.blindSpots) = (found.probes, found.blindSpots)
@@ -101,7 +102,8 @@ struct Surveyor {
             let failures = Dictionary(grouping: traffic.requests.filter { $0.failure != nil }, by: \.probe)
             for (index, own) in failures.sorted(by: { $0.key < $1.key }) {
                 let probe = survey.probes[index]
-                let (subject, reason) = ("\(probe.service) at \(probe.url)", own[0].failure ?? "")
+                let subject = "\(probe.service) at \(probe.url(masking: survey.secrets))"
+                let reason = own[0].failure ?? ""
                 guard isFinal || probe.scheme != .tcp else { continue }
                 survey.probes[index].holdsConnections = false
                 survey.notes.append(
@@ -168,15 +170,11 @@ struct Surveyor {
         let writing = Task { await writer.run() }
         defer { writing.cancel() }
         var polling = Polling(within: survey.requestTimeout * 15, every: .milliseconds(200))
-        var isReadOnly: Bool {
-            writer.log.lastFailure?.contains(
-                #/READONLY|read-only(=ON)? (transaction|option)|is a replica|not master|not primary/#) == true
-        }
         // All members of a new replica set of MongoDB are read-only until they have voted.
-        while !writer.isAnswering, !isReadOnly || store.kind == .mongo {
+        while !writer.isAnswering, !writer.isReadOnly || store.kind == .mongo {
             guard try await polling.next() else { break }
         }
-        if !writer.isAnswering, isReadOnly { return readOnlyStores.append(store) }
+        if !writer.isAnswering, writer.isReadOnly { return readOnlyStores.append(store) }
         do {
             guard writer.isAnswering else { throw LabError(writer.log.lastFailure ?? "its client does not answer") }
             guard try await writer.count().lost == 0 else { throw LabError("it does not return what it has acknowledged") }
@@ -215,7 +213,8 @@ struct Surveyor {
     private mutating func findData(of service: ServiceOutline, in container: TaskContainer) async throws {
         let script = ShellScript(PackageResources.find_data_sh).text(with: [container.id] + service.writablePaths)
         let lines = try await lab.output(of: script, on: container.node).prefix(40)
-        if !lines.isEmpty { survey.withVolumes.insert(service.name) }
+        if lines.contains("own files") { survey.withOwnFiles.insert(service.name) }
+        if lines.contains(where: { $0 != "own files" }) { survey.withVolumes.insert(service.name) }
         let found = lines.compactMap { line in
             line.wholeMatch(of: #/(named|anonymous|idle) (\/.{0,500})/#).map { (kind: $0.1, path: String($0.2)) }
         }
@@ -259,7 +258,11 @@ struct Surveyor {
         }
         let url = ShellWord.quote("http://127.0.0.1:\(port)\(direct?.path ?? "/")")
         let requests = ["wget -q -T 5 -O /dev/null \(url)", "curl -fsS -m 5 -o /dev/null \(url)"]
-        return (direct?.scheme == .http && direct?.needs == [] ? requests : []) + [
+        // The check ends up in the override file, which must not contain a secret.
+        let path = direct?.path ?? "/"
+        let query = String(path.drop { $0 != "?" })
+        let isPublic = survey.secrets.distinctive.masking(path) == path && survey.secrets.masking(query) == query
+        return (direct?.scheme == .http && direct?.needs == [] && isPublic ? requests : []) + [
             "nc -z 127.0.0.1 \(port)", "bash -c ': </dev/tcp/127.0.0.1/\(port)'",
             "python3 -c 'import socket; socket.create_connection((\"127.0.0.1\", \(port)))'",
             // Some builds of BusyBox lack -z.

@@ -144,6 +144,7 @@ actor TestSwarm: TrialSwarm {
         try await label(layout, in: swarm, isOpen: true)
         var wait = ServiceWait(lab, for: .stack(stack.name), timeout: timeout)
         wait.secrets = stack.secrets
+        if let former { wait.secrets.add(former.secrets) }
         wait.hasProbation = trial == nil
         let status = try await wait.run()
         if trial != nil, let failed = status.services.first(where: { !$0.isComplete }) {
@@ -227,7 +228,8 @@ extension Workspace {
         let result = try await fleet.run(shell, on: machine, input: Data(script.utf8), timeout: timeout, output: { _, _ in })
         guard result.succeeded else {
             throw LabError(
-                "\(machine): \(result.errorText.nonEmptyLines.last?.prefix(300) ?? "a command ended with \(result.status)")")
+                "\(machine): \(result.errorText.nonEmptyLines.last?.truncated(to: 300) ?? "a command ended with \(result.status)")"
+            )
         }
         return result.text.nonEmptyLines
     }

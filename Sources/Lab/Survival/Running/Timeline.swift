@@ -1,5 +1,6 @@
 import DockerAPI
 import LabCore
+import LabFile
 
 /// The events of a trial. Times are seconds on its clock, and as exact as the samples are frequent.
 struct Timeline: Sendable {
@@ -25,6 +26,8 @@ struct Timeline: Sendable {
         var wasKilled = false
         /// The reason for which it has failed.
         var error: String?
+
+        var wasUnhealthy: Bool { error?.contains("unhealthy") == true }
     }
 
     private(set) var events: [Event] = []
@@ -32,9 +35,12 @@ struct Timeline: Sendable {
     private var lives: [String: Span] = [:]
     /// The last known state of each node and each update.
     private var states: [String: String] = [:]
+    private let secrets: Secrets
 
     /// Bounds the report of a service in a crash loop.
     private static let maxEntries = 300
+
+    init(secrets: Secrets = Secrets()) { self.secrets = secrets }
 
     var spans: [Span] { lives.values.sorted { ($0.service, $0.replica, $0.created) < ($1.service, $1.replica, $1.created) } }
 
@@ -77,7 +83,8 @@ struct Timeline: Sendable {
                     span.started = span.started ?? time
                 } else if task.hasEnded || !task.isWanted, span.ended == nil {
                     span.ended = time
-                    report("\(subject) has ended" + (task.status.error.map { ": \($0.prefix(200))" } ?? ""), about: name)
+                    let reason = task.status.error.map { ": \(secrets.masking($0).prefix(200))" }
+                    report("\(subject) has ended" + (reason ?? ""), about: name)
                 }
                 span.error = task.status.error
                 span.wasKilled = task.status.container?.exitCode == 137

@@ -10,7 +10,8 @@ extension TrialResult {
             return [
                 isSubject || trial.changesRelease ? sharedVolume(of: service, survey: survey) : nil,
                 isSubject && trial.kind == .update ? kills(of: service, among: spans) : nil,
-                isSubject ? nil : failedChecks(of: service, among: spans, survey: survey),
+                (isSubject ? nil : dependentChecks(of: service, among: spans, survey: survey))
+                    ?? failedChecks(of: service, among: spans),
                 missingImage(of: service, among: spans),
             ].compactMap(\.self)
         }
@@ -42,8 +43,15 @@ extension TrialResult {
             text: "\(service.name) was killed after its grace period of \(service.gracePeriod.brief)")
     }
 
-    private func failedChecks(of service: ServiceOutline, among spans: [Timeline.Span], survey: Survey) -> Damage? {
-        let unhealthy = spans.filter { $0.created < 0 && $0.error?.contains("unhealthy") == true }
+    private func failedChecks(of service: ServiceOutline, among spans: [Timeline.Span]) -> Damage? {
+        let count = spans.count(where: \.wasUnhealthy)
+        guard count > 0 else { return nil }
+        return Damage(
+            kind: .unhealthy, service: service.name, text: "the health check of \(service.name) stopped \(count.counted("task"))")
+    }
+
+    private func dependentChecks(of service: ServiceOutline, among spans: [Timeline.Span], survey: Survey) -> Damage? {
+        let unhealthy = spans.filter { $0.created < 0 && $0.wasUnhealthy }
         guard let first = unhealthy.compactMap(\.ended).min() else { return nil }
         let away = Set(timeline.spans.filter { $0.service != service.name && $0.ended ?? .infinity < first }.map(\.service))
         let culprits = survey.checkNeeds[service.name].map(away.intersection) ?? away.filter(timeline.hasGap)
@@ -51,7 +59,7 @@ extension TrialResult {
         let absence = "\(culprits.sorted().listed) \(culprits.count == 1 ? "was" : "were") away"
         return Damage(
             kind: .unhealthy, service: service.name,
-            text: "\(unhealthy.count.counted("task")) of \(service.name) turned unhealthy while \(absence)")
+            text: "\(unhealthy.count.counted("task")) of \(service.name) turned unhealthy while \(absence)", isDependent: true)
     }
 
     private func missingImage(of service: ServiceOutline, among spans: [Timeline.Span]) -> Damage? {

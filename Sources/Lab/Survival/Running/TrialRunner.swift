@@ -39,7 +39,8 @@ actor TrialRunner {
     private var endedTasks: Set<String> = []
     /// The node that takes no new tasks, and the name in the swarm of the service that has to leave it.
     private var paused: (node: String, service: String)?
-    private var timeline = Timeline()
+    private var healthStops = HealthStops()
+    private var timeline: Timeline
     private var damages: [Damage] = []
     private var remarks: [String] = []
 
@@ -61,13 +62,15 @@ actor TrialRunner {
         let all = survey.probes(in: sample)
         let probes = trial.changesRelease ? try await survey.answering(all, in: sample, at: nodes.map(\.address)) : all
         probeIndices = all.indices.filter { probes.contains(all[$0]) }
-        remarks = all.filter { !probes.contains($0) }.map { "the former release does not answer \($0.url)" }
+        remarks = all.filter { !probes.contains($0) }.map {
+            "the former release does not answer \($0.url(masking: survey.secrets))"
+        }
+        timeline = Timeline(secrets: survey.secrets)
         traffic = Traffic(probes, nodes: nodes, timeout: survey.requestTimeout)
         let databases = survey.stores.filter { sample.service($0.fullName) != nil }.map {
             DatabaseWriter($0, in: lab, survey: survey)
         }
-        let user = try await UserWorkload(
-            options.commands, of: round, in: lab, timeouts: (survey.requestTimeout * 3, options.timeout))
+        let user = try await UserWorkload(options, of: round, in: lab, survey: survey)
         workload = Workload(databases: databases, user: user)
         readiness = Readiness(survey: survey, lab: lab, databases: databases, runsFormerRelease: trial.changesRelease)
     }
@@ -108,7 +111,8 @@ actor TrialRunner {
     private func measure(after failure: StackState?) async throws -> TrialResult {
         let markers = try await VolumeMarkers(in: lab, sample: sample, survey: survey)
         if failure == nil { try await workload.warmUp(within: survey.patience) }
-        let files = try await ContainerFiles(of: round.kind == .update ? subjects : [], in: lab, sample: sample)
+        let files = try await ContainerFiles(
+            for: round, in: lab, sample: sample, survey: survey, hasUserCommands: !options.commands.isEmpty)
         let doubts = powerDoubts
         let start = traffic.now
         let earlierRequests = traffic.requests.count
@@ -144,9 +148,9 @@ actor TrialRunner {
         guard let task = failed.max(by: { $0.version.index < $1.version.index }), task.status.container?.exitCode != 137 else {
             return []
         }
-        let command = "timeout 30 docker service logs --raw --tail 1 -- \(ShellWord.quote(task.id)) 2>&1 | tail --bytes 1000"
+        let command = "timeout 30 docker service logs --raw --tail 1 -- \(ShellWord.quote(task.id)) 2>&1 | cut --bytes -64000"
         return ((try? await lab.output(of: command, on: managers[0])) ?? []).suffix(1).map {
-            "\(name) has printed: \($0.prefix(300))"
+            "\(name) has printed: \(survey.secrets.masking($0).prefix(300))"
         }
     }
 
@@ -195,9 +199,8 @@ actor TrialRunner {
             let restarting = survey.services.filter { sample.running($0.fullName).count < counts[$0.fullName, default: 0] }
             let silent = try await readiness.silentServices(in: sample, at: traffic.now).union(restarting.map(\.name))
             let probe = traffic.probes.indices.first { traffic.now - (traffic.steadySince($0) ?? .infinity) < 1 }
-            guard let subject = hasAnswered ? silent.min() ?? probe.map({ traffic.probes[$0].url }) : "the manager" else {
-                return
-            }
+            let url = probe.map { traffic.probes[$0].url(masking: survey.secrets) }
+            guard let subject = hasAnswered ? silent.min() ?? url : "the manager" else { return }
             guard try await polling.next() else { throw LabError("\(subject) does not answer steadily before the trial") }
         }
     }
@@ -274,6 +277,7 @@ actor TrialRunner {
             if isUpdating { lastUpdate = traffic.now }
         }
         var wait = ServiceWait(lab, for: .stack(release.name), timeout: .seconds(max(deadline - traffic.now, stablePeriod)))
+        wait.secrets = survey.secrets
         let status = try await wait.run()
         _ = try await refresh()
         damages += ServiceOutline.all(in: release).compactMap { Damage(ofReleased: $0, status: status, sample: sample) }
@@ -429,16 +433,25 @@ actor TrialRunner {
             managers = managers.dropFirst() + [manager]
             return false
         }
-        sample = new
+        sample = try await markingHealthStops(in: new)
         directWriters()
         timeline.observe(
-            new, names: Dictionary(uniqueKeysWithValues: survey.services.map { ($0.fullName, $0.name) }), at: traffic.now)
+            sample, names: Dictionary(uniqueKeysWithValues: survey.services.map { ($0.fullName, $0.name) }), at: traffic.now)
         return true
+    }
+
+    /// Returns the sample with the tasks that a health check has stopped as failed ones, even if they exited with status 0.
+    private func markingHealthStops(in sample: SwarmSample) async throws -> SwarmSample {
+        var stops = healthStops
+        let machines = stops.hasQuestions(about: sample) ? try await lab.machines().filter { !awayNodes.contains($0.name) } : []
+        let marked = await stops.marking(sample, asking: ContainerInquiry(lab: lab, nodes: sample.nodes, machines: machines))
+        healthStops = stops
+        return marked
     }
 
     private func waitForRecovery(_ goal: Recovery.Goal) async throws -> StackState {
         let criteria = RecoveryCriteria(services: survey.services, stablePeriod: stablePeriod, startTime: survey.startTime)
-        var recovery = Recovery(goal, at: traffic.now)
+        var recovery = Recovery(goal, at: traffic.now, secrets: survey.secrets)
         let deadline = Instant.now + timeout
         // A stack that is back may prove that after the deadline.
         while true {

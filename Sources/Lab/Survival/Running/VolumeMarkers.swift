@@ -38,7 +38,8 @@ struct VolumeMarkers {
                         _ = try await lab.output(of: copy, on: node)
                         markers.append(Marker(service: service, replica: replica, node: node, mount: mount, file: file))
                     } catch let error as LabError {
-                        remarks.append("the data of \(service.name) in \(mount.path) are not checked (\(error))")
+                        let reason = survey.secrets.masking(message: "\(error)")
+                        remarks.append("the data of \(service.name) in \(mount.path) are not checked (\(reason))")
                     }
                 }
             }

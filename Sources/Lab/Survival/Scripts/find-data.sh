@@ -2,11 +2,14 @@
 # find-data CONTAINER PATH...: prints "named PATH" or "anonymous PATH" for each mount with data. The arguments are the writable mounts of
 # the Compose file. A folder whose files are older than the container is a configuration, and so is an empty one below /etc.
 # For a volume of the image that has no data yet, it prints "idle PATH". For a named mount to which the task has written, it adds "written PATH",
-# and "sqlite PATH" if that has a database of SQLite.
+# and "sqlite PATH" if that has a database of SQLite. It prints "own files" if the container has files outside of its mounts and its image.
 set -eu
 container=$1
 shift
 created=$(docker inspect --format '{{.Created}}' "$container")
+layer=$(sudo sed -n 's|^[^ ]* [^ ]* [^ ]* [^ ]* / .*upperdir=\([^,]*\).*|\1|p' \
+    "/proc/$(docker inspect --format '{{.State.Pid}}' "$container")/mountinfo") || layer=
+[ -z "$layer" ] || [ -z "$(sudo find "$layer" -type f -print -quit)" ] || echo "own files"
 docker inspect --format '{{range .Mounts}}{{if .RW}}{{printf "%s\t%s\t%s\t%s\n" .Type (or .Name "-") .Source .Destination}}{{end}}{{end}}' \
     "$container" | while IFS=$'\t' read -r type name source target; do
     kind=named is_declared=no

@@ -14,11 +14,13 @@ final class DatabaseWriter: Sendable {
         /// The IDs of the containers with an open connection, and of those that have acknowledged a write.
         var connected: Set<String> = []
         var answered: Set<String> = []
+        var isReadOnly = false
     }
 
     let store: Survey.Store
     let log = WriteLog()
     private let lab: Workspace
+    private let secrets: Secrets
     /// The time limit of one request.
     private let timeout: Duration
     /// The milliseconds between two writes. More writes would keep an emulated machine from starting its tasks.
@@ -32,6 +34,7 @@ final class DatabaseWriter: Sendable {
     private static let nextNumber = Mutex(1_000_000_000_001 + Int(Date().timeIntervalSince1970) % 1_000_000 * 1_000_000)
 
     init(_ store: Survey.Store, in lab: Workspace, survey: Survey) {
+        secrets = survey.secrets
         (self.store, self.lab, timeout, pause) = (
             store, lab, survey.requestTimeout, survey.isEmulated ? min(500, max(50, 40 * survey.stores.count)) : 50
         )
@@ -39,6 +42,9 @@ final class DatabaseWriter: Sendable {
 
     /// True if the current task has acknowledged a write.
     var isAnswering: Bool { state.withLock { state in state.target.map { state.answered.contains($0.id) } ?? false } }
+
+    /// True if the server has rejected the last connection's writes because it is read-only.
+    var isReadOnly: Bool { state.withLock { $0.isReadOnly } }
 
     /// Sends new writes to a task. A connection to its predecessor stays until that one ends, or its node is away.
     func follow(_ target: TaskContainer?, awayNodes: Set<String> = []) {
@@ -61,7 +67,9 @@ final class DatabaseWriter: Sendable {
         try await log.count {
             guard let target = state.withLock({ $0.target }) else { throw LabError("it has no running task") }
             let result = try await run(["read"], in: target, timeout: timeout * 15) { _, _ in }
-            guard result.succeeded, result.text.nonEmptyLines.last == "end" else { throw LabError(result.refusal) }
+            guard result.succeeded, result.text.nonEmptyLines.last == "end" else {
+                throw LabError(secrets.masking(result.refusal))
+            }
             return result.text
         }
     }
@@ -71,7 +79,7 @@ final class DatabaseWriter: Sendable {
     /// - Throws: ``LabError`` if the server hides its settings.
     func settings(of target: TaskContainer) async throws -> [String] {
         let result = try await run(["settings"], in: target, timeout: timeout * 15) { _, _ in }
-        guard result.succeeded else { throw LabError(result.refusal) }
+        guard result.succeeded else { throw LabError(secrets.masking(result.refusal)) }
         return result.text.nonEmptyLines
     }
 
@@ -116,7 +124,11 @@ final class DatabaseWriter: Sendable {
                     self.state.withLock { _ = $0.answered.insert(target.id) }
                 }
             }
-            if !result.succeeded { log.fail(result.refusal) }
+            guard !result.succeeded else { return }
+            let isReadOnly = result.refusal.contains(
+                #/READONLY|read-only(=ON)? (transaction|option)|is a replica|not master|not primary/#)
+            log.fail(secrets.masking(result.refusal))
+            state.withLock { $0.isReadOnly = isReadOnly }
         } catch {
             if !Task.isCancelled { log.fail("\(error)") }
         }
@@ -142,6 +154,6 @@ extension CommandResult {
         let line = (text.nonEmptyLines.suffix(100) + errorText.nonEmptyLines.suffix(100)).last {
             $0.contains(#/(?i)"errmsg"|error: /#)
         }
-        return line.map { String($0.trimmed.prefix(200)) } ?? complaint
+        return line?.trimmed.truncated(to: 200) ?? complaint
     }
 }

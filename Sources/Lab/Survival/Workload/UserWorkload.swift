@@ -10,17 +10,20 @@ final class UserWorkload: Sendable {
     private let commands: UserCommands
     private let lab: Workspace
     private let environment: [String: String]
+    private let secrets: Secrets
     private let folder: URL
     /// The time limit of a write, and that of the other commands.
     private let timeouts: (write: Duration, other: Duration)
     private let failedLoads = Mutex<[CommandResult]>([])
 
     /// - Parameter round: nil for the rehearsal, in which nothing happens.
-    init(_ commands: UserCommands, of round: Round?, in lab: Workspace, timeouts: (write: Duration, other: Duration)) async throws
-    {
-        (self.commands, self.lab, self.timeouts) = (commands, lab, timeouts)
+    init(_ options: SurvivalOptions, of round: Round?, in lab: Workspace, survey: Survey) async throws {
+        commands = options.commands
+        self.lab = lab
+        secrets = survey.secrets
+        timeouts = (survey.requestTimeout * 3, options.timeout)
         folder = FileManager.default.temporaryDirectory.appending(path: "lab-trial-\(UUID().uuidString)")
-        guard !commands.isEmpty else {
+        guard !options.commands.isEmpty else {
             environment = [:]
             return
         }
@@ -119,15 +122,20 @@ final class UserWorkload: Sendable {
         }
     }
 
+    /// Runs a command, and masks its output if it fails. Only that output appears in reports.
     private func run(_ command: String, adding variables: [String: String] = [:], timeout: Duration? = nil) async throws
         -> CommandResult
     {
         let (environment, timeout) = (lab.environment.adding(environment).adding(variables), timeout ?? timeouts.other)
-        return try await OutputLimit(bytes: WriteLog.maxOutput).run({ _, _ in }) { [lab] in
+        var result = try await OutputLimit(bytes: WriteLog.maxOutput).run({ _, _ in }) { [lab] in
             try await lab.fleet.runOnHost(
                 "set -e -o pipefail; \(command)", directory: .currentDirectory(), environment: environment, input: nil,
                 timeout: timeout,
                 output: $0)
         }
+        guard !result.succeeded else { return result }
+        result.standardOutput = Data(secrets.masking(result.text).utf8)
+        result.standardError = Data(secrets.masking(result.errorText).utf8)
+        return result
     }
 }

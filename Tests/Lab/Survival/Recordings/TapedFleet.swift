@@ -22,7 +22,9 @@ struct TapedFleet: FleetDecorator {
     ) async throws -> CommandResult {
         // The arguments of a fault have the time of day.
         let title =
-            ["bash", "sudo bash"].contains(command) ? Self.title(of: String(decoding: input ?? Data(), as: UTF8.self)) : "fault"
+            ["bash", "sudo bash"].contains(command)
+            ? Self.title(of: String(decoding: input ?? Data(), as: UTF8.self))
+            : command.contains("FailingStreak") ? "container-health" : "fault"
         let isForManager = title.contains(#/^(docker (service (update|rollback)|node)|break-release) /#)
         let isAction = isForManager || title.contains(#/^(fault$|docker kill |isolate )/#)
         let answer = try await deck.call("\(isForManager ? "a manager" : name): \(title)", isAction: isAction) {

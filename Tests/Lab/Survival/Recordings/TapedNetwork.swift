@@ -24,7 +24,7 @@ final class TapedNetwork: ProbeNetwork {
     func connect(to address: String, for probe: Probe, timeout: Duration) async throws(ProbeConnection.Failure) -> any ProbeClient
     {
         guard let route = route.withLock({ $0 }) else { throw .refused }
-        let place = "\(route.names[address] ?? address): \(probe.url)"
+        let place = "\(route.names[address] ?? address): \(probe.url(masking: .init()))"
         var connection: (any ProbeClient)?
         _ = try await route.deck.ask("\(place) connect") {
             connection = try await HostNetwork().connect(to: address, for: probe, timeout: timeout)

@@ -179,7 +179,7 @@ let package = Package(
             swiftSettings: settings),
         // The lab file and its meaning: machines, steps, kinds of faults and of expectations. Touches no machine.
         .target(
-            name: "LabFile", dependencies: ["MachineModel", "Processes", "Basics", "IPAddresses"] + yaml,
+            name: "LabFile", dependencies: ["MachineModel", "Processes", "Basics", "IPAddresses"] + crypto + yaml,
             path: "Sources/Lab/File", resources: scripts,
             swiftSettings: settings, linkerSettings: [.linkedLibrary("_FoundationICU")]),
 

@@ -59,7 +59,7 @@ def test_the_network_of_a_third_party_lesson_has_no_mirror(production: Productio
     create = f"{variables} machine create --provision-script probe.sh m2; machine rm -y m2"
     sh(create)
     assert production.take() == PUBLIC | {f"{OFFICE}:{MAIL}"}
-    policy.write_text(json.dumps({**json.loads(policy.read_text()), "isAnonymous": True}))
+    policy.write_text(json.dumps({**json.loads(policy.read_text()), "isUntrusted": True}))
     sh(create)
     assert production.take() == PUBLIC
 

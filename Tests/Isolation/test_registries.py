@@ -70,3 +70,27 @@ def test_a_class_gets_public_images_and_none_of_the_trainer(registry: DockerHub,
             on("manager-1", f"docker pull {REGISTRY}/acme/shop:1", fails=True)
     finally:
         sh("lab class down pulling")
+
+
+def test_a_third_party_lesson_gets_no_login(registry: DockerHub, production: Production, monkeypatch: pytest.MonkeyPatch) -> None:
+    hub = DockerHub()
+    hub.private = {"acme/private"}
+    hub.publish("acme/private:1", "private build")
+    hub.publish("acme/open:1", "for everybody")
+    monkeypatch.setenv("SWARMLAB_REGISTRY_UPSTREAM", hub.url)
+    pull = f"docker pull {REGISTRY}/acme/shop:1"
+    Path("lesson.yaml").write_text(f"{{name: lesson, allow: none, managers: 1, steps: [{{text: Pull., on: manager-1, run: '{pull}'}}]}}")
+    try:
+        sh(f"echo '{hub.password}' | machine registry login anna")
+        assert "private build" in sh("lab run cluster.yaml -- docker run --rm acme/private:1")
+        hub.users.clear()
+        sh("lab pull lesson.yaml", status=1)
+        sh("lab up lesson.yaml")
+        assert "for everybody" in on("manager-1", "docker run --rm acme/open:1")
+        on("manager-1", "docker pull acme/private:1", fails=True)
+        on("manager-1", pull, fails=True)
+        assert "anna" not in hub.users
+        assert production.take() == set()
+    finally:
+        sh("machine registry logout; machine registry ls | awk '/acme/ {print $1}' | xargs -r machine registry rm")
+        hub.shutdown()

@@ -11,12 +11,9 @@ public struct ClassLab: Sendable {
 
     /// - Parameter lesson: replaces the lab's own, in an exam.
     public init(_ lab: Workspace, lesson: Topology? = nil) {
-        let allowed = lab.allowedByOption ?? []
         var lab = Workspace(
-            topology: lesson ?? lab.topology, file: lab.file, source: lab.source, fleet: StudentFleet(fleet: lab.fleet),
-            store: lab.store,
-            events: lab.events)
-        lab.allowedByOption = allowed
+            topology: lesson ?? lab.topology, settings: lab.settings.isolated, file: lab.file, source: lab.source,
+            fleet: StudentFleet(fleet: lab.fleet), store: lab.store, events: lab.events)
         lab.usesLogins = false
         workstation = lab.topology.usesHostShell ? StudentWorkstation(lab) : nil
         lab.workstation = workstation

@@ -31,10 +31,7 @@ public struct ForeignRegistry: Sendable {
     ///   - address: that of the machine.
     init?(named name: String, byClient address: String, in store: MachineStore) async {
         let name = name.lowercased()
-        guard name.contains(where: \.isLetter),
-            let network = store.names().lazy.compactMap({ try? store.load($0).driver }).first(where: { $0.ipAddress == address })?
-                .network,
-            let policy = try? store.policy(of: network), policy.registries.contains(name)
+        guard name.contains(where: \.isLetter), let policy = store.policy(ofMachineAt: address), policy.registries.contains(name)
         else { return nil }
         self.init(name)
         login = await DockerLogins(files: policy.loginFiles).login(at: name)

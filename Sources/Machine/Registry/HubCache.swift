@@ -9,6 +9,8 @@ package struct HubCache: Sendable {
     let store: MachineStore
     /// Takes the place of Docker Hub.
     var foreign: ForeignRegistry?
+    /// True if requests must not use the mirror's login.
+    var isAnonymous = false
 
     package init(store: MachineStore) { self.store = store }
 
@@ -56,6 +58,15 @@ package struct HubCache: Sendable {
             guard let digest = known.first else { throw HubClient.Failure.unreachable(reason, outage) }
             return digest
         }
+    }
+
+    /// Returns the complete image that the cache has for a tag that the upstream has not resolved.
+    func fallback(for repository: String, tag: String, after failure: HubClient.Failure) -> ContentDigest? {
+        var isRefusal = true
+        if case .unreachable = failure { isRefusal = false }
+        // The cached image may be a private one, fetched with the login.
+        if isRefusal, isAnonymous, (try? RegistrySettings(store: store))?.login != nil { return nil }
+        return storage.completeDigest(of: repository, tag: tag)
     }
 
     private func place(of repository: String) -> String { (foreign?.prefix ?? "") + repository }
@@ -140,7 +151,11 @@ package struct HubCache: Sendable {
     }
 
     private func upstream() throws -> Upstream {
-        guard let foreign else { return Upstream(settings: try RegistrySettings(store: store), folder: work) }
+        guard let foreign else {
+            var settings = try RegistrySettings(store: store)
+            if isAnonymous { settings.login = nil }
+            return Upstream(settings: settings, folder: work)
+        }
         return Upstream(settings: foreign.settings, folder: work.appending(path: "registries/\(foreign.name)"))
     }
 

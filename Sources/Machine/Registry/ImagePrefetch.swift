@@ -6,14 +6,16 @@ public struct ImagePrefetch: Sendable {
     private let sources: ImageSources
     private let order: ImageOrder
     private let logins: DockerLogins
+    private let access: RegistryAccess
 
     /// - Parameter owner: that of the machines' ``PrivateImages``.
-    public init(store: MachineStore, owner: String, order: ImageOrder, logins: DockerLogins) throws {
+    public init(store: MachineStore, owner: String, order: ImageOrder, logins: DockerLogins, access: RegistryAccess) throws {
         _ = try RegistrySettings.current(store: store)
         sources = ImageSources(store: store, standInDigests: try ImageCache(store: store).serveStandIns()) { _ in }.forOwner(
-            owner)
+            owner, access: access)
         self.order = order
-        self.logins = logins
+        self.logins = access == .allLogins ? logins : DockerLogins(files: [])
+        self.access = access
     }
 
     /// The reason why an image is not in the cache.
@@ -37,6 +39,10 @@ public struct ImagePrefetch: Sendable {
         guard RegistryRequest("/v2/\(repository)/manifests/\(reference)") != nil,
             var registry = ForeignRegistry(host ?? ForeignRegistry.dockerHub)
         else { throw Failure(description: "this is not the name of an image") }
+        guard access.permits(registry.name) else {
+            throw Failure(
+                description: "the host fetches the images of a third-party lesson only from well-known public registries")
+        }
         var hub = sources.forRegistry(host == nil ? nil : registry).hub
         do {
             do {

@@ -32,6 +32,7 @@ struct ImageSources: Sendable {
     func forClient(_ address: String) -> ImageSources {
         var sources = self
         sources.client = address
+        sources.hub.isAnonymous = store.policy(ofMachineAt: address)?.isUntrusted == true
         if let own = PrivateImages(ofClient: address, in: store) { sources.loaded.insert(own.storage, at: 0) }
         return sources
     }
@@ -44,8 +45,9 @@ struct ImageSources: Sendable {
     }
 
     /// Returns the sources of the machines that get an owner's ``PrivateImages``.
-    func forOwner(_ owner: String) -> ImageSources {
+    func forOwner(_ owner: String, access: RegistryAccess) -> ImageSources {
         var sources = self
+        sources.hub.isAnonymous = access == .anonymous
         sources.loaded.insert(PrivateImages(store: store, owner: owner).storage, at: 0)
         return sources
     }
@@ -57,7 +59,7 @@ struct ImageSources: Sendable {
         guard hub.foreign == nil else { return try await hub.lastDigest(of: repository, tag: tag) }
         if let local = localDigest(of: repository, tag: tag, order: order) { return local }
         do { return try await hub.digest(of: repository, tag: tag) } catch let failure as HubClient.Failure {
-            if failure != CacheContents.full, let known = hub.storage.completeDigest(of: repository, tag: tag) { return known }
+            if failure != CacheContents.full, let known = hub.fallback(for: repository, tag: tag, after: failure) { return known }
             // The public image exists then. The engine asks Docker Hub itself, and shows the user its reason.
             if case .refused = failure { throw failure }
             guard let standIn = served.digest(of: repository, tag: tag) else { throw failure }
@@ -84,7 +86,7 @@ struct ImageSources: Sendable {
         } catch let failure as HubClient.Failure {
             let hasOnlyStandIn =
                 served.digest(of: repository, tag: reference) != nil && (failure == .missing || !Self.mayBePublic(repository))
-            guard hasOnlyStandIn || hub.storage.completeDigest(of: repository, tag: reference) != nil else { throw failure }
+            guard hasOnlyStandIn || hub.fallback(for: repository, tag: reference, after: failure) != nil else { throw failure }
         }
     }
 

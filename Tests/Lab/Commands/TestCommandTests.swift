@@ -167,7 +167,7 @@ import Testing
         #expect(
             await fixture.lab(["run", file, "--format", "json"] + options).output.contains(#""orchestrator":"\#(expected)""#))
         _ = await fixture.lab("up", file)
-        #expect(try fixture.store.load("r")?.orchestrator == .swarmd)
+        #expect(try fixture.store.load("r")?.settings.orchestrator == .swarmd)
     }
 
     @Test func `a reset does not return to what an earlier run has left`() async throws {

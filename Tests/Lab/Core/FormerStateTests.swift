@@ -4,6 +4,7 @@ import LabFakes
 import Testing
 
 @testable import LabCore
+@testable import LabFile
 
 /// Recorded states of labs from released states of main.
 @Suite struct FormerStateTests {
@@ -15,10 +16,54 @@ import Testing
         let recorded = Checkout.file("Tests/Lab/Core/Recorded/\(release).lab.json")
         try FileManager.default.copyItem(at: recorded, to: store.folder.appending(path: "former.json"))
         let state = try #require(try store.load("former"))
-        #expect(state.machines == ["manager-1", "worker-1"] && state.orchestrator == .swarmd && state.isComplete)
+        #expect(state.machines == ["manager-1", "worker-1"] && state.settings.orchestrator == .swarmd && state.isComplete)
         #expect(state.hasRunTests, "its machines may not become the state to which a reset returns")
         #expect(try state.topology().machines.map(\.name) == state.machines)
         #expect(state.checkpoints.map(\.name) == (release == "d5fae4e" ? ["before"] : []))
+    }
+
+    private func load(_ recording: String, in fixture: LabFixture) throws -> LabState {
+        try FileManager.default.createDirectory(at: fixture.store.folder, withIntermediateDirectories: true)
+        try FileManager.default.copyItem(
+            at: Checkout.file("Tests/Lab/Core/Recorded/\(recording)"), to: fixture.store.file("shop"))
+        return try fixture.store.loadUp("shop")
+    }
+
+    @Test func `a lab of 9c9f9315 keeps its settings, its set-up and its saved secrets`() async throws {
+        let project = try CachedProject()
+        let state = try load("9c9f9315.lab.json", in: project.fixture)
+        let settings = state.settings
+        #expect(settings.origin == .labFile && settings.orchestrator == .engine && settings.isLight && !settings.isFaithful)
+        #expect(settings.allowed?.map(\.description) == ["host:6379"])
+        try project.fixture.store.save(state)
+        #expect(try project.fixture.store.load("shop") == state)
+        #expect(try state.setupSteps(in: #require(state.checkpoint("before"))) == 2)
+        let secrets = Secrets(among: ["RECORDED_TOKEN": "made-up-token"])
+        #expect(secrets.restoring(state.stages[1].session, isShell: true).contains("Bearer made-up-token"))
+
+        try await project.shell(
+            """
+            rm -r roles/web; echo one >roles/main.yml; echo 'echo $COLOUR' >play.sh; echo site >site.yml
+            chmod 644 roles/main.yml play.sh site.yml; chmod 755 roles
+            """)
+        try project.write("x.yaml", state.source)
+        let lab = try project.workspace()
+        let inputs = StepInputs(
+            lab: lab, setup: lab.topology.setup[0], before: state.stages[0], environment: ["RECORDED_TOKEN": "made-up-token"],
+            project: ProjectTree(of: lab))
+        func changes() async throws -> [String] {
+            StoredStageKey.changes(from: state.stages[1].key, to: try await inputs.key(builds: false), in: lab)
+        }
+        // The state was recorded in another directory.
+        #expect(try await changes() == ["the lab's folder"])
+        try await project.shell("echo edited | tee play.sh site.yml")
+        #expect(try await changes() == ["play.sh", "site.yml", "the lab's folder"])
+    }
+
+    @Test func `a swarm that lab try has kept with 9c9f9315 is known as such`() throws {
+        let fixture = LabFixture()
+        defer { fixture.end() }
+        #expect(try load("9c9f9315.try.json", in: fixture).settings.origin == .composeFile)
     }
 
     @Test func `a saved shell of 06bdfc3c keeps its variables, but not the engine of its user`() async throws {

@@ -32,3 +32,10 @@ struct LabFixture {
 
     func end() { try? FileManager.default.removeItem(at: root) }
 }
+
+extension Workspace {
+    mutating func setLight(_ isLight: Bool = true) {
+        settings.isLight = isLight
+        topology.isLight = isLight
+    }
+}

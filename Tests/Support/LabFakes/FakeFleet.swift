@@ -41,6 +41,8 @@ package final class FakeFleet: Fleet, Sendable {
         /// The digests of images, by their names.
         package var publishedImages: [String: String] = [:]
         package var parking: (any MachineParking)?
+        /// Replaces the environment of this process for host commands, because other tests change it.
+        package var userEnvironment: [String: String]?
         package var nextAddress = 101
         package var concurrent = 0
         package var mostConcurrent = 0
@@ -301,7 +303,7 @@ package final class FakeFleet: Fleet, Sendable {
         if let onHost {
             result = try await onHost(typed)
         } else {
-            result = try await Self.bash(command, directory, environment, input)
+            result = try await Self.bash(command, directory, environment, input, user: state.withLock { $0.userEnvironment })
         }
         output(.standardOutput, result.standardOutput)
         output(.standardError, result.standardError)
@@ -314,19 +316,24 @@ package final class FakeFleet: Fleet, Sendable {
 
     package func standInNotice(about machines: [String]) -> String? { nil }
 
-    package func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String? {
+    package func prefetch(_ image: String, for lab: String, order: ImageOrder, access: RegistryAccess) async throws -> String? {
         record("prefetch \(image)")
         return nil
     }
 
-    package func version(ofImage image: String, for lab: String, order: ImageOrder) async throws -> String? {
+    package func version(ofImage image: String, for lab: String, order: ImageOrder, access: RegistryAccess) async throws
+        -> String?
+    {
         state.withLock { $0.publishedImages[image] }
     }
 
     package func close(network: String, of members: [String], with policy: NetworkPolicy) async throws {
+        try failIfAsked("verify")
         state.withLock { $0.policies[network] = policy }
         try store.withLock { $0 }?.save(policy, of: network)
     }
+
+    package func verify(network: String) async throws { try failIfAsked("verify") }
 
     package func open(network: String) async throws {
         state.withLock { $0.policies[network] = nil }
@@ -376,10 +383,14 @@ package final class FakeFleet: Fleet, Sendable {
     }
 
     package static func bash(
-        _ command: String, _ directory: URL, _ environment: LabEnvironment, _ input: Data?
+        _ command: String, _ directory: URL, _ environment: LabEnvironment, _ input: Data?, user: [String: String]? = nil
     ) async throws -> CommandResult {
         var bash = Processes.Command("bash", ["-c", command])
         (bash.directory, bash.environment, bash.input) = (directory, environment.changes, input)
+        if let user {
+            bash.inheritsEnvironment = false
+            bash.environment.merge(user.mapValues { $0 }) { own, _ in own }
+        }
         // Tests of interruptions need a command that finishes.
         return try await Task.detached { [bash] in try await bash.run() }.value
     }

@@ -64,12 +64,13 @@ struct ServeClass: AsyncParsableCommand {
         let file = URL(filePath: roster.exam?.sections[section].lab ?? roster.lab)
         let seed = roster.seed(of: store.instanceName ?? "")
         let found = try LabLocator(directory: file.deletingLastPathComponent(), store: labs).find(file.path)
-        let isLight = try roster.isLight && labs.load(found.topology.name) == nil
-        var lab = try Workspace(
-            found, fleet: await options.fleet(of: store), store: labs, isLight: isLight,
-            seed: roster.exam?.seed(ofSection: section, for: seed) ?? seed)
-        lab.allowedByOption = roster.allowed ?? []
-        return lab
+        var flags = LabSettings.Flags()
+        flags.allowed = roster.allowed ?? []
+        // A student's lab keeps its machines and its puzzle when the roster changes.
+        let stored = try labs.load(found.topology.name)?.settings
+        flags.isLight = stored?.isLight ?? roster.isLight
+        flags.seed = stored?.seed ?? roster.exam?.seed(ofSection: section, for: seed) ?? seed
+        return try await Workspace(found, flags: flags, fleet: options.fleet(of: store), store: labs)
     }
 
     /// Each browser, terminal and machine needs some.

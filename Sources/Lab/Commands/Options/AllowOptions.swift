@@ -6,8 +6,8 @@ struct AllowOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
             """
-            Let the machines of a closed network reach HOST:PORT, a port of this computer (host:PORT), internet or all. lab try, tests, \
-            classes and labs with a deploy step are closed; none closes any other lab.
+            Let the machines of a closed network reach HOST:PORT, a port of this computer (host:PORT), internet or all. Deployments, tests, \
+            classes and third-party lessons close the network; none closes any other lab.
             """, valueName: "target"))
     var allow: [String] = []
 

@@ -112,39 +112,43 @@ struct LabOptions: ParsableArguments {
         throw LabError("lab \(verb) cannot use lab \"\(lab)\" within its lab run; lab reset returns to the state after the steps")
     }
 
+    /// Opens a lab. Every command that uses its machines starts here.
+    ///
+    /// - Parameter inheriting: the state whose settings apply if the lab is not up.
     func workspace(
-        _ lab: String?, for purpose: LabLocator.Purpose = .changing, orchestrator: Orchestrator? = nil, isLight: Bool = false,
-        isFaithful: Bool? = nil,
-        engine: EngineSource? = nil, system: SystemSource? = nil, seed: Int? = nil,
-        events: @escaping LabEvents = { _ in }
+        _ lab: String?, for purpose: LabLocator.Purpose = .changing, flags: LabSettings.Flags = .init(),
+        inheriting original: LabState? = nil, events: @escaping LabEvents = { _ in }
     ) async throws -> Workspace {
         let found = try target(lab, for: purpose)
         for warning in found.warnings {
             Terminal.write(warning.text(file: found.file.shownPath) + "\n", to: .errors)
         }
-        if let seed, let other = try store.load(found.topology.name)?.seed, other != seed {
-            throw LabError(
-                "lab \"\(found.topology.name)\" is up with seed \(other); take it down first (\(store.command("down", found.topology.name)))"
-            )
+        let name = found.topology.name
+        let state = try store.load(name)
+        if let seed = flags.seed, let other = state?.settings.seed, other != seed {
+            throw LabError("lab \"\(name)\" is up with seed \(other); take it down first (\(store.command("down", name)))")
         }
         let fleet = try await fleet()
-        var orchestrator = orchestrator
-        if isLight, orchestrator == nil, !found.topology.namesOrchestrator, try store.load(found.topology.name) == nil {
-            let kernel = await fleet.kernelSupport()
-            if let obstacle = kernel.obstacle(to: .swarmd), kernel.obstacle(to: .engine) == nil {
-                orchestrator = .engine
-                events(.note("The lab uses Docker's Swarm mode, because \(obstacle)"))
-            }
-        }
-        var workspace = try Workspace(
-            found, fleet: fleet, store: store, orchestrator: orchestrator, isLight: isLight, isFaithful: isFaithful,
-            engine: engine, system: system, seed: seed,
-            events: events)
+        let settings = try await LabSettings.resolve(flags, for: found, storedIn: state ?? original, on: fleet, events: events)
+        var workspace = try Workspace(found, settings: settings, fleet: fleet, store: store, events: events)
+        workspace.isFresh = flags.isFresh
         // The process that ends them may have been killed. A failure must not keep a command from repairing or removing the lab.
         try? await FaultList(workspace).endOverdueHolds()
+        try await verifyNetwork(of: workspace, for: purpose, flags: flags)
         // If the run is killed, the next one has to remove the lab.
-        if enclosingRun(of: workspace.name) != nil { workspace.isTemporary = try store.loadUp(workspace.name).isTemporary }
+        if enclosingRun(of: name) != nil { workspace.isTemporary = try store.loadUp(name).isTemporary }
         return workspace
+    }
+
+    /// Restores a closed network whose guard has died. If that fails, the user can still inspect the lab, or open its network.
+    private func verifyNetwork(of lab: Workspace, for purpose: LabLocator.Purpose, flags: LabSettings.Flags) async throws {
+        // A command that brings the lab up closes the network itself.
+        guard purpose != .creating, flags.allowed?.contains(.all) != true else { return }
+        do {
+            try await NetworkClosure(lab).verify()
+        } catch let error as LabError where purpose == .looking {
+            Terminal.printError(error.description)
+        }
     }
 
     /// Splits `[LAB] REST…`: the first name is the lab if there are more than `least` names.

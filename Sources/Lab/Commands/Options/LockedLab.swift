@@ -1,6 +1,5 @@
 import ArgumentParser
 import LabCore
-import MachineModel
 
 /// Options of `resume` and `rewind`.
 struct RecoveryOptions: ParsableArguments {
@@ -14,7 +13,7 @@ extension LabOptions {
     /// Runs `body` with the lab locked and its progress shown, then prints the line that `body` returns.
     @discardableResult
     func withLockedLab(_ lab: String?, _ body: (Workspace) async throws -> String) async throws -> LabReport {
-        try await withLockedLab(lab, up: nil) { workspace, progress in
+        try await withLockedLab(lab, flags: nil) { workspace, progress in
             let line = try await body(workspace)
             progress.finish()
             Terminal.print(line)
@@ -25,24 +24,18 @@ extension LabOptions {
     /// Runs `body` with the lab locked and its progress shown.
     ///
     /// - Parameters:
-    ///   - up: settings for new machines.
-    ///   - system: replaces the systems of the lab file.
+    ///   - flags: the settings for new machines; nil for a command that creates none.
+    ///   - original: the state whose settings apply if the lab is not up.
     ///   - progress: shows the progress; nil for the standard output.
     func withLockedLab<Result>(
-        _ lab: String?, up: UpOptions?, system: SystemSource? = nil, progress: ProgressPrinter? = nil,
+        _ lab: String?, flags: LabSettings.Flags?, inheriting original: LabState? = nil, progress: ProgressPrinter? = nil,
         _ body: (Workspace, ProgressPrinter) async throws -> Result
     ) async throws -> Result {
-        let purpose: LabLocator.Purpose = up == nil ? .changing : .creating
+        let purpose: LabLocator.Purpose = flags == nil ? .changing : .creating
         let found = try find(lab, for: purpose)
         let progress = progress ?? ProgressPrinter(file: found.file.shownPath)
         defer { progress.finish() }
-        var workspace = try await workspace(
-            lab, for: purpose, orchestrator: up?.orchestrator, isLight: up?.isLight ?? false, isFaithful: up?.isFaithful,
-            engine: up?.engines.only(),
-            system: system, seed: up?.seed
-        ) { progress($0) }
-        workspace.allowedByOption = try up?.network.allowed ?? workspace.allowedByOption
-        workspace.isFresh = up?.fresh ?? false
+        let workspace = try await workspace(lab, for: purpose, flags: flags ?? .init(), inheriting: original) { progress($0) }
         let lock = try lock(workspace.name)
         defer { lock.release() }
         return try await body(workspace, progress)

@@ -82,6 +82,19 @@ struct UpOptions: ParsableArguments {
         return orchestrator
     }
 
+    /// - Throws: `ValidationError` if several engine versions are given.
+    func flags() throws -> LabSettings.Flags {
+        var flags = LabSettings.Flags()
+        flags.orchestrator = orchestrator
+        flags.isLight = isLight ? true : nil
+        flags.isFaithful = isFaithful
+        flags.engine = try engines.only()
+        flags.seed = seed
+        flags.isFresh = fresh
+        flags.allowed = try network.allowed
+        return flags
+    }
+
     var lab: LabUp.Options {
         var options = LabUp.Options(
             parallel: parallel, keepsOnFailure: keepOnFailure, timeout: swarmTimeout?.duration ?? .seconds(600))

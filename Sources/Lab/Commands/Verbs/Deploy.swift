@@ -8,11 +8,13 @@ struct Deploy: ReportingVerb {
     static let configuration = CommandConfiguration(
         abstract: "Deploy a Compose file on a lab that is up, as lab try does, and wait until every service runs.",
         discussion: """
-            A second deployment updates the services. Exit status: 0 if all services run, 1 if not, 2 if the file cannot be deployed.
+            Closes the lab's network first, so that the services reach only what is allowed. A second deployment updates the services. \
+            Exit status: 0 if all services run, 1 if not, 2 if the file cannot be deployed.
             """)
 
     @OptionGroup var options: LabOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup var network: AllowOptions
 
     @Option(
         name: [.customShort("c"), .customLong("compose-file")],
@@ -34,7 +36,9 @@ struct Deploy: ReportingVerb {
     func perform() async throws -> [ServiceReport] {
         let progress = ProgressPrinter(file: "")
         defer { progress.finish() }
-        let lab = try await options.workspace(lab) { progress($0) }
+        var flags = LabSettings.Flags()
+        flags.allowed = try network.allowed
+        let lab = try await options.workspace(lab, flags: flags) { progress($0) }
         let stack = try Stack(
             files.map { URL(filePath: $0) }, name: name, environment: CommandContext.current.environment,
             manager: lab.topology.managers.first?.name)

@@ -12,7 +12,7 @@ struct EndFaults: AsyncParsableCommand {
     @Argument var lab: String
 
     func run() async throws {
-        let workspace = try Workspace(options.target(lab), fleet: await options.fleet(), store: options.store)
+        let workspace = try await Workspace(options.target(lab), fleet: options.fleet(), store: options.store)
         Terminal.print(LibvirtFleet.faultTimer.greeting)
         try await FaultList(workspace).endHoldsInTime()
     }

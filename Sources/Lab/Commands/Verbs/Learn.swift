@@ -143,21 +143,18 @@ struct Learn: LabVerb {
         _ = try options.target(lesson, for: .learning)
         let isLight = try await isLight(found, options, note: { events(.note($0)) })
         let state = try options.store.load(topology.name)
-        var seed = seed ?? (state?.seed == nil ? Int.random(in: 1...9999) : nil)
-        if let last = state?.seed, topology.puzzles > 0, seed != last,
+        var seed = seed ?? (state?.settings.seed == nil ? Int.random(in: 1...9999) : nil)
+        if let last = state?.settings.seed, topology.puzzles > 0, seed != last,
             Self.isFinished(topology.drawn(by: last), in: options.store)
         {
             events(.note("The last puzzle is solved, so its machines make room for the next"))
             try await remove(topology.name, options)
             seed = seed ?? last &+ 1
         }
-        var workspace = try await options.workspace(
-            lesson, for: .learning, orchestrator: up.orchestrator, isLight: isLight || state?.isLight == true,
-            isFaithful: up.isFaithful,
-            engine: up.engines.only(), seed: seed,
-            events: events)
-        workspace.allowedByOption = try up.network.allowed ?? workspace.allowedByOption
-        workspace.isFresh = up.fresh
+        var flags = try up.flags()
+        flags.isLight = isLight || state?.settings.isLight == true
+        flags.seed = seed
+        let workspace = try await options.workspace(lesson, for: .learning, flags: flags, events: events)
         let lock = try await workspace.waitForLock()
         defer { lock.release() }
         // A lesson that has begun may have broken its swarm on purpose, and `lab up` would repair it.
@@ -197,7 +194,7 @@ struct Learn: LabVerb {
         guard up.light || found.isShipped && browser.isLocal else {
             let people = browser.isLocal ? "the lesson's author" : "visitors"
             // A learner who continues alone has chosen the machines before.
-            topology.isLight = state?.isLight == true && !browser.isLocal
+            topology.isLight = state?.settings.isLight == true && !browser.isLocal
             try LightMachineGuard.check(topology, for: people)
             if state == nil, isWanted != false, try await options.fleet().shouldBeLight() || isWanted == true {
                 note(

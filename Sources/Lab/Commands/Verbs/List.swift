@@ -60,7 +60,7 @@ struct List: LabVerb {
     private static func row(_ lab: LabState, _ machines: [FleetMachine], instance: String?) -> [String] {
         let running = machines.count { $0.state == .running }
         return [
-            lab.name, "\(running)/\(lab.machines.count)", state(lab, machines), lab.orchestrator.rawValue,
+            lab.name, "\(running)/\(lab.machines.count)", state(lab, machines), lab.settings.orchestrator.rawValue,
             lab.created.age, URL(filePath: lab.file).shownPath, instance ?? "",
         ]
     }

@@ -19,7 +19,7 @@ struct Pull: LabVerb {
 
     func run() async throws {
         defer { options.removeUnusedInstance() }
-        try await options.withLockedLab(lab, up: up) { workspace, progress in
+        try await options.withLockedLab(lab, flags: up.flags()) { workspace, progress in
             let isComplete = try await ImagePull(workspace).run { image, state in progress(.note("\(image): \(state)")) }
             progress.finish()
             if !isComplete { throw ExitCode(1) }

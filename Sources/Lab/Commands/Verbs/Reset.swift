@@ -31,7 +31,7 @@ struct Reset: ReportingVerb {
                     + "lab run FILE -- COMMAND, or use lab checkpoint and lab rewind")
         }
         let start = Instant.now
-        return try await options.withLockedLab(name, up: nil) { workspace, progress in
+        return try await options.withLockedLab(name, flags: nil) { workspace, progress in
             let method = try await LabReset(workspace, within: run).run().method
             let time = start.elapsed
             progress.finish()

@@ -143,7 +143,10 @@ struct Run: LabVerb {
 
     private static func isLabFile(_ word: String) -> Bool { [".yaml", ".yml"].contains(where: word.lowercased().hasSuffix) }
 
-    func run() async throws {
+    func run() async throws { try await run(copying: nil) }
+
+    /// - Parameter original: the lab whose settings this run's copy inherits.
+    private func run(copying original: LabState?) async throws {
         defer { self.options.removeUnusedInstance() }
         let found = try options.find(lab, for: .creating)
         let topology = found.topology
@@ -153,23 +156,15 @@ struct Run: LabVerb {
         }
         // Single steps need what the others have left.
         if from == nil, selection == nil { try await removeAbandoned(topology.name) }
-        if let apart = try runApart(from: found) { return try await apart.run() }
-        let isUp = try options.store.load(topology.name) != nil
+        let state = try options.store.load(topology.name)
+        if let state, let apart = try runApart(from: found, state) { return try await apart.run(copying: state) }
         var up = up
-        // A test gets only what its own command line and the lab file allow.
-        if up.network.allow.isEmpty, isTest { up.network.allow = ["none"] }
-        if !isUp, !topology.namesOrchestrator, up.orchestrator == nil {
-            up.orchestrator = try UpOptions.testOrchestrator()
-            // With --system, each run has its own choice.
-            if isTest, systems.system == nil, up.orchestrator == nil {
-                up.orchestrator = try await .forTests(
-                    on: options.fleet(), isLight: up.isLight, hasSystems: topology.prefersEngine)
-            }
-        }
         guard let (option, _) = try list() else {
-            return try finish([await run(with: up, system: systems.list.only(), after: [])])
+            return try finish([await run(with: up, system: systems.list.only(), copying: original, after: [])])
         }
-        guard !isUp else { throw LabError("the lab is up, but each \(option) needs new machines: take it down first (lab down)") }
+        guard state == nil else {
+            throw LabError("the lab is up, but each \(option) needs new machines: take it down first (lab down)")
+        }
         let (engines, systems) = (try up.engines.all(), try systems.list.all())
         for engine in engines { try await options.fleet().fetch(engine) { Terminal.write($0 + "\n", to: .errors) } }
         for system in systems { try await options.fleet().fetch(system) { Terminal.write($0 + "\n", to: .errors) } }
@@ -186,16 +181,14 @@ struct Run: LabVerb {
     }
 
     /// Returns this run in an instance of its own, if its scripts would replace the light machines of a lab that is up.
-    private func runApart(from found: LabLocator.Found) throws -> Run? {
-        guard !inPlace, from == nil, let state = try options.store.load(found.topology.name), state.isLight,
+    private func runApart(from found: LabLocator.Found, _ state: LabState) throws -> Run? {
+        guard !inPlace, from == nil, state.settings.isLight,
             try ScriptSelection.files(each, in: .currentDirectory()).count > 1
         else { return nil }
         var apart = self
         apart.options.instance = "\((options.chosenInstance ?? state.name).prefix(50))-scripts"
         apart.lab = found.file.path
         apart.inPlace = true
-        apart.up.light = true
-        apart.up.orchestrator = up.orchestrator ?? state.orchestrator
         let note =
             "Each script needs new machines, so lab \"\(state.name)\" stays as it is, and they get a copy; --in-place uses it instead"
         Terminal.write(note + "\n", to: .errors)
@@ -217,13 +210,20 @@ struct Run: LabVerb {
     }
 
     /// - Parameter earlier: the runs with other engines or systems, which share the JUnit file.
-    private func run(with up: UpOptions, system: SystemSource?, after earlier: [RunReport]) async throws -> RunReport {
+    private func run(with up: UpOptions, system: SystemSource?, copying original: LabState? = nil, after earlier: [RunReport])
+        async throws -> RunReport
+    {
+        var flags = try up.flags()
+        flags.system = system
+        flags.isTest = isTest
+        flags.defaultOrchestrator = try UpOptions.testOrchestrator()
         let scripts = try ScriptSelection.files(each, in: URL(filePath: FileManager.default.currentDirectoryPath))
         let failures = FailureRecorder.Options(
             artifacts: try artifactFolder(for: up, system: system), savesMachines: onFailure == .checkpoint)
         let stream = format == .json ? CommandContext.Stream.errors : .output
         let printer = ProgressPrinter(file: try options.find(lab).file.shownPath, stream: stream)
-        return try await options.withLockedLab(lab, up: up, system: system, progress: printer) { workspace, progress in
+        return try await options.withLockedLab(lab, flags: flags, inheriting: original, progress: printer) {
+            workspace, progress in
             if isTest, case let topology = workspace.topology, !topology.members.isEmpty {
                 await progress(
                     .note(

@@ -89,10 +89,11 @@ struct Try: LabVerb {
         {
             progress($0)
         }
-        run.orchestrator = try up.orchestrator ?? UpOptions.testOrchestrator()
-        (run.keepsSwarm, run.isLight, run.up) = (keep, up.isLight, up.lab)
-        (run.isFaithful, run.engine) = (up.isFaithful, try up.engines.only())
-        run.allowed = try up.network.allowed ?? []
+        run.flags = try up.flags()
+        run.flags.isTest = true
+        run.flags.defaultOrchestrator = try UpOptions.testOrchestrator()
+        run.keepsSwarm = keep
+        run.up = up.lab
         let start = Date()
         guard !survival.survive else { return try await survive(stack, on: run, progress: progress) }
         var settings = SurvivalOptions()

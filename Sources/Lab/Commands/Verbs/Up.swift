@@ -24,27 +24,32 @@ struct Up: ReportingVerb {
         .init(lab: lab, placement: .creating, reads: up.engines.files + systems.list.files, writes: [], relay: .output)
     }
 
-    /// Takes the lab down if its file can bring it up again, and returns the path of that file.
-    private func removeFormerLab() async throws -> String {
+    /// Returns the lab to create again; nil if none is up.
+    ///
+    /// - Throws: an error if the lab could not come up again after its removal.
+    private func labToRecreate() async throws -> LabLocator.Found? {
         let found = try options.target(lab, for: .creating)
-        let valid = try options.find(found.file.path)
-        let problems = await LabValidation(valid).problems()
+        guard try options.store.load(found.topology.name) != nil else { return nil }
+        let problems = await LabValidation(found).problems()
         guard problems.isEmpty else { throw InvalidLabFile(file: found.file.shownPath, diagnostics: problems) }
         try options.refuseWithinRun(of: found.topology.name, "up --recreate")
-        try await options.withLockedLab(lab, up: up) { workspace, _ in
-            _ = try await LabDown(workspace.name, fleet: workspace.fleet, store: workspace.store, events: workspace.events).run()
-        }
-        return found.file.path
+        return found
     }
 
     func perform() async throws -> LabReport {
-        var up = up
-        let former = recreate ? try options.store.load(options.find(lab).topology.name) : nil
-        if up.network.allow.isEmpty, let allowed = former?.allowed { up.network.allow = ["none"] + allowed.map(\.description) }
-        up.light = up.light || former?.isLight == true
-        let lab = former == nil ? lab : try await removeFormerLab()
-        return try await options.withLockedLab(lab, up: up, system: systems.list.only()) { workspace, progress in
+        var flags = try up.flags()
+        flags.system = try systems.list.only()
+        let recreated = recreate ? try await labToRecreate() : nil
+        return try await options.withLockedLab(lab, flags: flags) { opened, progress in
             let start = Instant.now
+            var workspace = opened
+            if let recreated {
+                _ = try await LabDown(opened.name, fleet: opened.fleet, store: opened.store, events: opened.events).run()
+                // A lesson in progress may have been opened with its stored text.
+                workspace = try Workspace(
+                    recreated, settings: opened.settings, fleet: opened.fleet, store: opened.store, events: opened.events)
+                workspace.isFresh = opened.isFresh
+            }
             let summary = try await LabStart(workspace, options: up.lab).run()
             progress.finish()
             // In a pipe, every change has already been printed as an event.

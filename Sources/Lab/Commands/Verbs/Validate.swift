@@ -34,12 +34,15 @@ struct Validate: AsyncParsableCommand {
         }
         guard format == .text else {
             let lab = found.topology
-            let standard = try await Orchestrator.forTests(
-                on: options.fleet(), isLight: UpOptions.wantsLightMachines, hasSystems: lab.prefersEngine)
-            let orchestrator = lab.namesOrchestrator ? lab.orchestrator : testOrchestrator ?? standard
+            var flags = LabSettings.Flags()
+            flags.isTest = true
+            flags.isLight = UpOptions.wantsLightMachines
+            flags.isFaithful = UpOptions.wantsFaithfulSwarms ? true : nil
+            flags.defaultOrchestrator = testOrchestrator
+            let settings = try await LabSettings.resolve(flags, for: found, storedIn: nil, on: options.fleet())
             return Terminal.print(
                 #"{"name": "\#(lab.name)", "steps": \#(lab.steps.count), "strict": \#(lab.isStrict), "#
-                    + #""faithful": \#(lab.isFaithful || UpOptions.wantsFaithfulSwarms), "testOrchestrator": "\#(orchestrator.rawValue)"}"#
+                    + #""faithful": \#(settings.isFaithful), "testOrchestrator": "\#(settings.orchestrator.rawValue)"}"#
             )
         }
         let shown = found.file.shownPath

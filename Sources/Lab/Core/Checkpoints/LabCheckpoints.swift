@@ -78,10 +78,10 @@ public struct LabCheckpoints: Sendable {
         let machines = try await machinesToSave()
         try await removeIncomplete()
         let running = machines.filter { $0.state == .running }.map(\.name)
-        if state.isLight {
+        if state.settings.isLight {
             lab.events(.note("Light machines save their files, but not their memory: a rewind is a start after a power failure"))
         }
-        if whenIdle, !state.isLight { await IdleWait(fleet: lab.fleet)(running) }
+        if whenIdle, !state.settings.isLight { await IdleWait(fleet: lab.fleet)(running) }
         let faults = try FaultList(lab).all()
         if !faults.isEmpty {
             let names = faults.map(\.fault.description).joined(separator: "; ")
@@ -101,7 +101,7 @@ public struct LabCheckpoints: Sendable {
             checkpoint.source = lab.source == state.source ? nil : lab.source
             checkpoint.files = StepChanges.digests(ofFilesIn: lab.topology, file: lab.file, until: progress.step)
         }
-        checkpoint.processor = state.isLight ? nil : lab.fleet.processor
+        checkpoint.processor = state.settings.isLight ? nil : lab.fleet.processor
         checkpoint.unresponsive = Set(running).subtracting(answers.keys).sorted()
         try updateState { $0.checkpoints.append(checkpoint) }
         for machine in machines { lab.events(.machine(machine.name, "saving checkpoint \"\(name)\"")) }
@@ -185,6 +185,7 @@ public struct LabCheckpoints: Sendable {
         try updateState { state in
             state.isComplete = false
             state.provisioning = checkpoint.provisioning ?? [:]
+            state.replaceStages(by: state.stages(in: checkpoint))
         }
         let machines = checkpoint.machines.map(\.name)
         for machine in machines { lab.events(.machine(machine, "rewinding to checkpoint \"\(name)\"")) }

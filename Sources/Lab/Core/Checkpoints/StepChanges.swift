@@ -9,8 +9,11 @@ enum StepChanges {
     /// Returns a phrase for each edit of the steps before a checkpoint, of their constants, and of their files.
     static func since(_ checkpoint: Checkpoint, in lab: Workspace) throws -> [String] {
         let count = checkpoint.progress?.step ?? 0
-        let source = try checkpoint.source ?? lab.store.loadUp(lab.name).source
-        var changes: [String] = []
+        let state = try lab.store.loadUp(lab.name)
+        let source = checkpoint.source ?? state.source
+        var changes = state.setupSteps(in: checkpoint) == lab.topology.setup.count ? [] : ["the set-up"]
+        let saved = checkpoint.progress.map { [$0.session ?? ""] + $0.captured.values } ?? []
+        changes += Secrets.ofThisProcess.changed(in: saved).map { "the variable \($0)" }
         if source != lab.source, let whole = TopologyReader.read(source).topology {
             let former = lab.topology.seed.map(whole.drawn) ?? whole
             let pairs = Array(zip(former.steps, lab.topology.steps).prefix(count))

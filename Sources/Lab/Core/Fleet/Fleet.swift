@@ -147,15 +147,18 @@ public protocol Fleet: Sendable {
     /// Downloads an image, so that the machines of a lab can pull it without a network.
     ///
     /// - Returns: the name under which they pull it from the cache; nil if that is its own.
-    func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String?
+    func prefetch(_ image: String, for lab: String, order: ImageOrder, access: RegistryAccess) async throws -> String?
 
     /// Returns a text that changes whenever the name of a published image stands for another one; nil if it cannot be had.
-    func version(ofImage image: String, for lab: String, order: ImageOrder) async throws -> String?
+    func version(ofImage image: String, for lab: String, order: ImageOrder, access: RegistryAccess) async throws -> String?
 
     /// Closes a network, or changes its policy. It need not exist yet.
     ///
     /// - Parameter members: the machines that may be on it already.
     func close(network: String, of members: [String], with policy: NetworkPolicy) async throws
+
+    /// Restores the rules and the guard of a closed network if they are gone.
+    func verify(network: String) async throws
 
     func open(network: String) async throws
 

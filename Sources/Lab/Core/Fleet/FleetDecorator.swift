@@ -72,15 +72,18 @@ extension FleetDecorator {
     package func close(network: String, of members: [String], with policy: NetworkPolicy) async throws {
         try await fleet.close(network: network, of: members, with: policy)
     }
+    package func verify(network: String) async throws { try await fleet.verify(network: network) }
     package func open(network: String) async throws { try await fleet.open(network: network) }
     package func refusals(in network: String, since: Date) async throws -> Set<Refusal> {
         try await fleet.refusals(in: network, since: since)
     }
-    package func version(ofImage image: String, for lab: String, order: ImageOrder) async throws -> String? {
-        try await fleet.version(ofImage: image, for: lab, order: order)
+    package func version(ofImage image: String, for lab: String, order: ImageOrder, access: RegistryAccess) async throws
+        -> String?
+    {
+        try await fleet.version(ofImage: image, for: lab, order: order, access: access)
     }
-    package func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String? {
-        try await fleet.prefetch(image, for: lab, order: order)
+    package func prefetch(_ image: String, for lab: String, order: ImageOrder, access: RegistryAccess) async throws -> String? {
+        try await fleet.prefetch(image, for: lab, order: order, access: access)
     }
     package func revive(_ name: String) async throws -> Bool { try await fleet.revive(name) }
     package var processor: String? { fleet.processor }

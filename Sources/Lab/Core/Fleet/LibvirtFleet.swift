@@ -167,22 +167,25 @@ public struct LibvirtFleet: Fleet {
 
     public func standInNotice(about names: [String]) -> String? { StandInRecord(store: machines.store).notice(about: names) }
 
-    public func prefetch(_ image: String, for lab: String, order: ImageOrder) async throws -> String? {
-        try await images(for: lab, order).fetch(image)
+    public func prefetch(_ image: String, for lab: String, order: ImageOrder, access: RegistryAccess) async throws -> String? {
+        try await images(for: lab, order, access).fetch(image)
     }
 
-    public func version(ofImage image: String, for lab: String, order: ImageOrder) async throws -> String? {
-        try await images(for: lab, order).version(of: image)
+    public func version(ofImage image: String, for lab: String, order: ImageOrder, access: RegistryAccess) async throws -> String?
+    {
+        try await images(for: lab, order, access).version(of: image)
     }
 
-    private func images(for lab: String, _ order: ImageOrder) throws -> ImagePrefetch {
+    private func images(for lab: String, _ order: ImageOrder, _ access: RegistryAccess) throws -> ImagePrefetch {
         let logins = DockerLogins(clientFolder: ImageEngine.clientFolder())
-        return try ImagePrefetch(store: machines.store, owner: lab, order: order, logins: logins)
+        return try ImagePrefetch(store: machines.store, owner: lab, order: order, logins: logins, access: access)
     }
 
     public func close(network: String, of members: [String], with policy: NetworkPolicy) async throws {
         try await machines.close(network: network, of: members, with: policy)
     }
+
+    public func verify(network: String) async throws { try await machines.verify(network: network) }
 
     public func open(network: String) async throws { try await machines.open(network: network) }
 

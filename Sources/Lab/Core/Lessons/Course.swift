@@ -36,7 +36,7 @@ public struct Course: Sendable {
         return topologies.map { whole in
             let labs = labs(of: whole)
             let state = try? labs.load(whole.name)
-            let topology = whole.drawn(by: state?.seed ?? 1)
+            let topology = whole.drawn(by: state?.settings.seed ?? 1)
             let position = labs.progress(of: whole.name)?.position.step ?? 0
             return Lesson(
                 topology: whole, exercises: topology.steps.count { $0.exercise != nil },

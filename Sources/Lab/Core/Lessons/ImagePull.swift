@@ -24,7 +24,7 @@ public struct ImagePull: Sendable {
             }
             lab.events(.note("Fetching \(image)"))
             do {
-                _ = try await lab.fleet.prefetch(image, for: lab.name, order: lab.topology.imageOrder)
+                _ = try await lab.fleet.prefetch(image, for: lab.name, order: lab.topology.imageOrder, access: lab.registryAccess)
                 report(image, "ready")
             } catch {
                 try Task.checkCancellation()

@@ -81,7 +81,7 @@ extension Workspace {
     /// Returns true if a learner has begun the lesson, and its machines are as they have left them.
     public func isLessonInProgress() async throws -> Bool {
         guard let state = try store.load(name), state.isComplete, state.suspension == nil, state.file == file.path,
-            state.seed == topology.seed, state.orchestrator == topology.orchestrator,
+            state.settings.seed == settings.seed, state.settings.orchestrator == settings.orchestrator,
             store.progress(of: name)?.position.step ?? 0 > 0
         else { return false }
         let present = try await machines().filter { $0.state != nil }

@@ -39,9 +39,20 @@ public struct LessonTrust: Sendable {
         if topology.deploysStacks { lines.append("gives its machines your images and variables that its Compose files name") }
         let ofBuilds = topology.allSteps.map(files.stackFiles).flatMap(NamedFiles.ofBuilds).filter(\.isFile)
         lines += (files.contexts.map(\.folder) + ofBuilds).map { "builds an image from \($0.path)" }
+        lines += downloads.map { "downloads \($0)" }
         lines += topology.images.map { "gives its machines your image \($0)" }
         var seen: Set<String> = []
         return lines.filter { seen.insert($0).inserted }
+    }
+
+    /// The URLs of the engines and systems that the host fetches for the lesson.
+    private var downloads: [String] {
+        let requests = found.topology.machines.map(\.request)
+        var sources = requests.compactMap(\.customization.engine?.argument) + requests.compactMap(\.system?.argument)
+        for case .upgrade(let upgrade) in found.topology.steps.map(\.action) {
+            sources.append(upgrade.engine.argument)
+        }
+        return sources.filter { $0.contains("://") }
     }
 
     public func remember() throws {

@@ -123,13 +123,7 @@ public struct LabUp: Sendable {
         state.machineSettings = settings
         state.file = lab.file.path
         state.replaceSource(by: lab.source)
-        state.orchestrator = lab.topology.orchestrator
-        state.isLight = lab.topology.isLight
-        state.hasShortTimers = !lab.topology.isFaithful
-        state.engineVersion = lab.topology.engine?.argument
-        state.system = lab.topology.system?.argument
-        state.seed = lab.topology.seed
-        state.allowed = lab.allowedByOption
+        state.settings = lab.settings
         state.isTemporary = lab.isTemporary
         // Save the names before creating machines, so that `lab down` can remove them after a crash.
         state.machines = state.machines + lab.topology.machines.map(\.name).filter { !state.machines.contains($0) }
@@ -179,15 +173,16 @@ public struct LabUp: Sendable {
     private func checkOrchestrator(_ present: [FleetMachine], _ before: LabState?) throws {
         let wanted = lab.topology.orchestrator
         let owned = present.filter { before?.machines.contains($0.name) ?? false }
-        if let before, before.orchestrator != wanted, !owned.isEmpty {
+        if let before, before.settings.orchestrator != wanted, !owned.isEmpty {
             throw LabError(
-                "lab \"\(lab.name)\" is up with orchestrator \(before.orchestrator.rawValue), which existing machines cannot change; "
-                    + "take it down first (\(lab.command("down"))), or use --orchestrator \(before.orchestrator.rawValue)")
+                "lab \"\(lab.name)\" is up with orchestrator \(before.settings.orchestrator.rawValue), which existing machines cannot change; "
+                    + "take it down first (\(lab.command("down"))), or use --orchestrator \(before.settings.orchestrator.rawValue)"
+            )
         }
-        if let before, before.hasShortTimers == lab.topology.isFaithful, !owned.isEmpty {
+        if let before, before.settings.isFaithful != lab.settings.isFaithful, !owned.isEmpty {
             throw LabError(
-                "lab \"\(lab.name)\" is up with a swarm that is \(before.hasShortTimers ? "not " : "")faithful, which existing machines "
-                    + "cannot change; take it down first (\(lab.command("down"))), or use --\(before.hasShortTimers ? "no-" : "")faithful"
+                "lab \"\(lab.name)\" is up with a swarm that is \(before.settings.isFaithful ? "" : "not ")faithful, which existing machines "
+                    + "cannot change; take it down first (\(lab.command("down"))), or use --\(before.settings.isFaithful ? "" : "no-")faithful"
             )
         }
         let existing = Set(present.filter { $0.state != nil }.map(\.name))
@@ -196,7 +191,7 @@ public struct LabUp: Sendable {
 
     /// Checks that the missing machines can be as the lab file describes them.
     private func checkRequests(_ present: [FleetMachine], _ before: LabState?) throws {
-        if let engine = lab.topology.engine, let before, before.engineVersion != engine.argument {
+        if let engine = lab.topology.engine, let before, before.settings.engineVersion != engine.argument {
             throw LabError(
                 "lab \"\(lab.name)\" is up without --engine-version \(engine); take it down first (\(lab.command("down"))), "
                     + "or change its engines with docker-machine upgrade --engine-version")

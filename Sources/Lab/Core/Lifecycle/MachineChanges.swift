@@ -82,7 +82,8 @@ enum MachineSettingsRecord {
         if let recorded = state.machineSettings { return recorded }
         guard let topology = TopologyReader.read(state.source).topology,
             let former = try? Workspace(
-                .init(topology: topology, file: lab.file, source: state.source, warnings: []), fleet: lab.fleet, store: lab.store)
+                .init(topology: topology, file: lab.file, source: state.source, warnings: []), settings: state.settings,
+                fleet: lab.fleet, store: lab.store)
         else { return [:] }
         return all(of: former)
     }

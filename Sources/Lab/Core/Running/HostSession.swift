@@ -40,9 +40,10 @@ package struct HostSession: Sendable {
 
     /// Returns the session of a script or a test command. Docker's client reaches the first manager, unless a step has chosen an engine.
     static func forTests(of lab: Workspace, content: String?) async throws -> HostSession {
+        let environment = try await lab.testEnvironment()
         let steps = try HostSession(of: lab, content: content)
         guard steps.content?.contains("\ndeclare -x DOCKER_HOST=") != true else { return steps }
-        return try HostSession(directory: steps.directory, environment: await lab.testEnvironment(), content: steps.content)
+        return try HostSession(directory: steps.directory, environment: environment, content: steps.content)
     }
 
     /// A session with the same state, which does not change this one.

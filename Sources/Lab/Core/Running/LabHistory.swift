@@ -60,14 +60,18 @@ package struct LabHistory: Sendable {
     ///   - checkpoints: those that the caller trusts to have the state of their position.
     ///   - fallsBack: tries earlier checkpoints and new machines after a checkpoint has failed.
     package func restore(after count: Int, from checkpoints: [Checkpoint], fallsBack: Bool = true) async throws -> Arrival {
-        let usable = checkpoints.compactMap { checkpoint in
+        let state = try lab.store.loadUp(lab.name)
+        // Set-up steps that were appended later can only follow a checkpoint from before the first step.
+        func lacksSetup(_ checkpoint: Checkpoint) -> Bool { state.setupSteps(in: checkpoint) < lab.topology.setup.count }
+        let usable = checkpoints.filter { !lacksSetup($0) || $0.progress?.step == 0 }.compactMap { checkpoint in
             checkpoint.progress.map { (checkpoint: checkpoint, position: $0.adapted(to: lab.topology.steps)) }
         }
         .filter { $0.position.step <= count && strategy.canRestore(after: $0.position.step) }
         for (checkpoint, position) in usable.sorted(by: { $0.position.step > $1.position.step }) {
             do {
                 try await rewind(to: checkpoint, at: position)
-                return Arrival(method: .rewind, position: try await advance(from: position, until: count, builtSince: nil))
+                let start = lacksSetup(checkpoint) ? try await completeSetup() : position
+                return Arrival(method: .rewind, position: try await advance(from: start, until: count, builtSince: nil))
             } catch let error as ChangedMachines where fallsBack {
                 lab.events(.note("The lab cannot rewind, because \(error); creating its machines again"))
                 break
@@ -89,6 +93,15 @@ package struct LabHistory: Sendable {
             throw ChangedMachines(description: change)
         }
         try await strategy.rewind(to: checkpoint, within: timeout) {}
+    }
+
+    /// Runs the set-up steps that the rewound machines lack, and saves the result for the next return.
+    private func completeSetup() async throws -> Checkpoint.Progress {
+        let setup = LabSetup(lab: lab, checkpoints: nil, project: ProjectTree(of: lab))
+        try await setup.begin(with: StageKey())
+        _ = try await setup.run()
+        try await save(at: .start)
+        return .start
     }
 
     /// Repeats steps, and saves the machines on the way for the next return.

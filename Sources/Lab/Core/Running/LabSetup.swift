@@ -8,6 +8,16 @@ struct LabSetup: Sendable {
     let lab: Workspace
     /// Nil if the stages are not cached.
     let checkpoints: StageCheckpoints?
+    let project: ProjectTree
+
+    /// The first recorded stage that no longer holds.
+    struct Change {
+        /// The number of stages before it.
+        let count: Int
+        let description: String
+        /// False if the step's inputs cannot be read, so that it may also be unchanged.
+        var isCertain = true
+    }
 
     /// Records the stage of the machines, unless the lab has it.
     func begin(with key: StageKey) async throws {
@@ -27,23 +37,33 @@ struct LabSetup: Sendable {
     /// Returns the present inputs of the step that follows a stage.
     func inputs(of setup: SetupStep, after stage: SetupStage) async throws -> StepInputs {
         let environment = try await HostSession(of: lab, content: stage.session).variables(with: lab.fleet)
-        return StepInputs(lab: lab, setup: setup, before: stage, environment: environment)
+        return StepInputs(lab: lab, setup: setup, before: stage, environment: environment, project: project)
     }
 
     /// Compares recorded stages with the steps that the lab file has now.
     ///
-    /// - Returns: the number of stages that still hold, and what has changed in the next one; nil if all hold.
-    func firstChange(in stages: [SetupStage]) async throws -> (count: Int, description: String)? {
+    /// - Parameter includesPossibleInputs: also compares what a step could have used. See ``StageKey``.
+    /// - Returns: nil if all stages hold.
+    func firstChange(in stages: [SetupStage], includesPossibleInputs: Bool) async throws -> Change? {
         for (count, stage) in stages.enumerated().dropFirst() {
-            guard count <= lab.topology.setup.count else { return (count, "step \(count) of the set-up was removed") }
+            guard count <= lab.topology.setup.count else {
+                return Change(count: count, description: "step \(count) of the set-up was removed")
+            }
             let inputs = try await inputs(of: lab.topology.setup[count - 1], after: stages[count - 1])
-            let key = inputs.addingNamedFiles(to: try await inputs.key(builds: true))
-            let changes = key.changes(since: stage.key)
-            // A step that was cached has become unknown.
-            let obstacle = stage.key.obstacle == nil ? key.obstacle : nil
-            guard obstacle != nil || !changes.isEmpty else { continue }
-            let cause = obstacle ?? Self.phrase(for: changes.contains("the step") ? ["its text"] : changes)
-            return (count, "in step \(count) of the set-up, \(cause)")
+            let key = try await inputs.key(builds: true, observed: stage.observed)
+            var changes = Set(
+                stage.key.isObserved ? key.changes(since: stage.key) : StoredStageKey.changes(from: stage.key, to: key, in: lab))
+            if includesPossibleInputs {
+                changes.formUnion(Set(key.possibleChanges(since: stage.key)).subtracting(stage.observed?.laterOutputs ?? []))
+            }
+            changes.formUnion(
+                Secrets.ofThisProcess.changed(in: [stage.session] + stage.captured.values).map { "the variable \($0)" })
+            let place = "in step \(count) of the set-up"
+            if changes.contains("the step") { return Change(count: count, description: "\(place), its text has changed") }
+            if let obstacle = key.obstacle, stage.key.obstacle == nil {
+                return Change(count: count, description: "\(place), \(obstacle)", isCertain: false)
+            }
+            if !changes.isEmpty { return Change(count: count, description: "\(place), \(changes.sorted().changePhrase)") }
         }
         return nil
     }
@@ -51,11 +71,6 @@ struct LabSetup: Sendable {
     /// Returns true if the machines are those on which the set-up has run.
     func hasMachines(of stage: SetupStage) async throws -> Bool {
         try await machineIDs() == stage.machines && stage.machines.count == lab.requests.count
-    }
-
-    static func phrase(for changes: [String]) -> String {
-        let shown = changes.prefix(5) + (changes.count > 5 ? ["\(changes.count - 5) more"] : [])
-        return "\(shown.joined(separator: ", ").printableLine) \(changes.count == 1 ? "has" : "have") changed"
     }
 
     private func machineIDs() async throws -> [String] {
@@ -70,15 +85,27 @@ struct LabSetup: Sendable {
         let start = Instant.now
         lab.events(.machine(label, name))
         let inputs = try await inputs(of: setup, after: stage)
-        var key = try await inputs.key(builds: true)
-        do { (stage.captured, stage.session) = try await perform(setup, number: number, after: stage) } catch {
+        let before = try await inputs.key(builds: true)
+        func execute() async throws {
+            (stage.captured, stage.session) = try await perform(setup, number: number, after: stage)
+        }
+        var observation: StepObserver.Observation?
+        do {
+            if case .run(_, on: .host) = setup.step.action {
+                observation = try await StepObserver(project: project).observe(execute)
+            } else {
+                try await execute()
+            }
+        } catch {
             lab.events(.machineFailed(label, name))
             throw error
         }
         lab.events(.machineDone(label, "\(name) (\(start.elapsed.brief))"))
-        let edits = try await inputs.key(builds: false).changes(since: key)
-        if !edits.isEmpty { key.obstacle = key.obstacle ?? "\(Self.phrase(for: edits)) while it ran" }
-        stage.key = inputs.addingNamedFiles(to: key)
+        stage.observed = observation?.files
+        stage.key = try await inputs.key(builds: false, observed: stage.observed)
+        let edits = stage.key.changes(among: before)
+        let edited = edits.isEmpty ? nil : "\(edits.changePhrase) while it ran"
+        stage.key.obstacle = before.obstacle ?? stage.key.obstacle ?? edited ?? observation?.gap
         try await record(stage, as: "step \(number) of the set-up")
     }
 
@@ -116,7 +143,11 @@ struct LabSetup: Sendable {
         stage.machines = try await machineIDs()
         stage.logins = state.logins
         stage.loadedImages = lab.store.images(of: lab.name).all.map(\.name)
-        try lab.store.update(lab.name) { $0.stages.append(stage) }
+        var earlier = state.stages
+        for index in earlier.indices {
+            earlier[index].observed?.laterOutputs.formUnion(stage.observed?.outputs ?? [])
+        }
+        try lab.store.update(lab.name) { $0.replaceStages(by: earlier + [stage]) }
         guard let checkpoints, state.stages.allSatisfy({ $0.checkpoint != nil }) else { return }
         do {
             if let obstacle = stage.key.obstacle { throw LabError(obstacle) }

@@ -7,15 +7,19 @@ import MachineHost
 public struct LabStart: Sendable {
     private let lab: Workspace
     private let options: LabUp.Options
+    private let project: ProjectTree
 
     public init(_ lab: Workspace, options: LabUp.Options = .init()) {
         self.lab = lab
         self.options = options
+        project = ProjectTree(of: lab)
     }
 
     /// - Throws: the first error, after taking down a lab that was not up before (unless `keepsOnFailure`).
     public func run() async throws -> LabUp.Summary {
         if try lab.store.load(lab.name)?.isInTransit == true { try await takeDown().runIfAbandoned() }
+        // Labs that start together finish their first, full scan before any of them observes a step.
+        if lab.topology.setup.contains(where: { !$0.step.hostCommands.isEmpty }) { _ = try? project.scan() }
         guard try lab.store.load(lab.name) == nil else { return try await repair() }
         guard let cache = try LabCache(lab.fleet, lab.store), let key = try await key(for: cache) else {
             return try await build(lab, key: StageKey(), checkpoints: nil)
@@ -29,7 +33,7 @@ public struct LabStart: Sendable {
         }
         var summary = LabUp.Summary()
         summary.isFromCache = true
-        summary.setupSteps = try await setUp(LabSetup(lab: lab, checkpoints: checkpoints), key: key)
+        summary.setupSteps = try await setUp(LabSetup(lab: lab, checkpoints: checkpoints, project: project), key: key)
         return summary
     }
 
@@ -37,7 +41,7 @@ public struct LabStart: Sendable {
     private func repair() async throws -> LabUp.Summary {
         try await checkSetup()
         var summary = try await LabUp(lab, options: options).run()
-        let setup = LabSetup(lab: lab, checkpoints: nil)
+        let setup = LabSetup(lab: lab, checkpoints: nil, project: project)
         try await setup.begin(with: StageKey())
         summary.setupSteps = try await setup.run()
         return summary
@@ -46,22 +50,29 @@ public struct LabStart: Sendable {
     /// Refuses a lab that is up with another set-up than its file describes now.
     func checkSetup() async throws {
         guard let stages = try lab.store.load(lab.name)?.stages, stages.count > 1 else { return }
-        let setup = LabSetup(lab: lab, checkpoints: nil)
+        let setup = LabSetup(lab: lab, checkpoints: nil, project: project)
+        let hasMachines = try await setup.hasMachines(of: stages[stages.count - 1])
         let change =
-            try await setup.hasMachines(of: stages[stages.count - 1])
-            ? try await setup.firstChange(in: stages)?.description : "it has not run on all machines that the lab needs now"
+            hasMachines
+            ? try await setup.firstChange(in: stages, includesPossibleInputs: false)
+            : LabSetup.Change(count: 0, description: "it has not run on all machines that the lab needs now")
         guard let change else { return }
-        let text = """
-            the set-up of lab "\(lab.name)" is outdated: \(change)
+        let outdated = """
+            the set-up of lab "\(lab.name)" is outdated: \(change.description)
             Bring the lab up again, which also removes its volumes and checkpoints: \(lab.command("up --recreate"))
             """
+        let unknown = """
+            cannot check whether the set-up of lab "\(lab.name)" is current: \(change.description)
+            Fix that, and repeat the command. The lab is unchanged
+            """
+        let text = change.isCertain ? outdated : unknown
         guard options.acceptsFormerMachines else { throw LabError(text) }
         lab.events(.note(text))
     }
 
     private func build(_ lab: Workspace, key: StageKey, checkpoints: StageCheckpoints?) async throws -> LabUp.Summary {
         var summary = try await LabUp(lab, options: options).run()
-        summary.setupSteps = try await setUp(LabSetup(lab: lab, checkpoints: checkpoints), key: key)
+        summary.setupSteps = try await setUp(LabSetup(lab: lab, checkpoints: checkpoints, project: project), key: key)
         return summary
     }
 
@@ -103,13 +114,14 @@ public struct LabStart: Sendable {
         let entries = cache.entries(of: lab.name)
         func changes(_ entry: LabCache.Entry) -> [String] { key.changes(since: entry.lab.stages.first?.key ?? StageKey()) }
         guard let entry = entries.min(by: { changes($0).count < changes($1).count }) else { return false }
-        guard changes(entry).isEmpty else { return miss(LabSetup.phrase(for: changes(entry))) }
+        guard changes(entry).isEmpty else { return miss(changes(entry).changePhrase) }
         guard !entry.parked.note.hasExpired else { return miss("its entry has expired") }
         // `LabUp` refuses machines that belong to others.
         let present = Set(try await lab.fleet.machines().map(\.name))
         guard present.isDisjoint(with: lab.topology.machines.map(\.name)) else { return false }
 
-        let change = try await LabSetup(lab: lab, checkpoints: nil).firstChange(in: entry.lab.stages)
+        let change = try await LabSetup(lab: lab, checkpoints: nil, project: project).firstChange(
+            in: entry.lab.stages, includesPossibleInputs: true)
         let count = change?.count ?? entry.lab.stages.count
         let place =
             lab.topology.setup.isEmpty ? "" : count == 1 ? ", before its set-up" : ", after step \(count - 1) of its set-up"

@@ -15,14 +15,7 @@ package struct StackLabs: Sendable {
     let fleet: @Sendable (MachineStore) async throws -> any Fleet
     package var events: LabEvents
     package var keepsSwarm = false
-    /// Nil for that of a swarm that was kept, or else that of tests.
-    package var orchestrator: Orchestrator?
-    package var isLight = false
-    /// Nil for a faithful swarm, unless another one was kept.
-    package var isFaithful: Bool?
-    package var engine: EngineSource?
-    /// The exceptions from the closed network.
-    package var allowed: [Allowance] = []
+    package var flags = LabSettings.Flags()
     package var up = LabUp.Options()
 
     package init(
@@ -30,13 +23,15 @@ package struct StackLabs: Sendable {
         events: @escaping LabEvents
     ) {
         (self.root, self.instance, self.fleet, self.events) = (root, instance, fleet, events)
+        flags.isTest = true
     }
 
     /// Returns the line that names the orchestrator of a new swarm.
     package func timingNote() async throws -> String {
         let fleet = try await fleet(root)
-        let standard = await Orchestrator.forTests(on: fleet, isLight: isLight)
-        return await (orchestrator ?? standard).timingNote(on: fleet, isFaithful: isFaithful ?? true, isLight: isLight)
+        let standard = await LabSettings.defaultOrchestrator(for: flags, on: fleet)
+        return await (flags.orchestrator ?? standard).timingNote(
+            on: fleet, isFaithful: flags.isFaithful ?? true, isLight: flags.isLight == true)
     }
 
     /// The usual instance for a stack. It is apart from other labs, whose machines may have the same names.
@@ -99,13 +94,9 @@ package struct StackLabs: Sendable {
             let fleet = try await fleet(machines)
             try await LabDown(outline.name, fleet: fleet, store: store, events: events).runIfAbandoned()
             let kept = try store.load(outline.name)
-            let standard = await Orchestrator.forTests(on: fleet, isLight: isLight)
-            var lab = try Workspace(
-                .init(topology: outline.topology, file: file.absoluteURL, source: outline.source(), warnings: []),
-                fleet: fleet, store: store,
-                orchestrator: orchestrator ?? kept?.orchestrator ?? standard, isLight: isLight,
-                isFaithful: isFaithful ?? (kept?.hasShortTimers != true), engine: engine, events: events)
-            lab.allowedByOption = allowed
+            let found = LabLocator.Found(
+                topology: outline.topology, file: file.absoluteURL, source: try outline.source(), warnings: [], isGenerated: true)
+            var lab = try await Workspace(found, flags: flags, fleet: fleet, store: store, events: events)
             lab.isTemporary = !keepsSwarm && kept == nil
             return StackLab(lab: lab, wasUp: kept != nil, lock: lock)
         } catch {

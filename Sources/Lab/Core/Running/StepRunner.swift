@@ -214,6 +214,7 @@ struct StepRunner: Sendable {
     }
 
     private func run(_ probe: Probe) async throws -> Outcome {
+        if let url = probe.environment["LAB_URL"] { try await lab.checkRequest(to: url) }
         do {
             let result = try await OutputLimit(bytes: Self.maxOutput).run({ _, _ in }) {
                 try await fleet.runOnHost(

@@ -18,7 +18,7 @@ __lab_save() {
         echo '# changes'
         for __lab_name in $(compgen -v); do
             __lab_is_saved "$__lab_name" && [ "${!__lab_name@a}:${!__lab_name}" != "${__lab_inherited[$__lab_name]}" ] || continue
-            declare -p "$__lab_name"
+            __lab_declare "$__lab_name"
         done
         for __lab_name in "${!__lab_inherited[@]}"; do
             case $__lab_name in
@@ -40,6 +40,18 @@ __lab_save() {
     else
         command -p rm -f -- "$__lab_state.$$"
     fi
+}
+
+# Prints the command that restores a variable. An extended search path is saved relative to the inherited one, which a later run may change.
+__lab_declare() { # NAME
+    local __lab_old=${__lab_inherited[$1]#*:} __lab_new=:${!1}: __lab_before __lab_after
+    if [[ $1 != *PATH || ${!1@a} != x || -z $__lab_old || $__lab_new != *":$__lab_old:"* ]]; then
+        declare -p "$1"
+        return
+    fi
+    __lab_before=${__lab_new%%":$__lab_old:"*}: __lab_after=:${__lab_new#*":$__lab_old:"}
+    # shellcheck disable=SC2016 # the restoring shell expands it
+    printf 'declare -x %s=%q"${%s-}"%q\n' "$1" "${__lab_before#:}" "$1" "${__lab_after%:}"
 }
 
 __lab_is_saved() { # NAME

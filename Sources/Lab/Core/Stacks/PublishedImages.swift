@@ -9,13 +9,14 @@ struct PublishedImages {
     ///
     /// - Returns: the names under which the machines pull the images, where these are not their own.
     func fetch(_ images: [String]) async throws -> [String: String] {
-        // The machines of a class ask the registry themselves, which then uses no login.
-        guard lab.closedNetwork != nil, lab.usesLogins else { return [:] }
+        // Other machines ask the registry themselves, which then uses no login.
+        guard lab.closedNetwork != nil, lab.registryAccess == .allLogins else { return [:] }
         var references: [String: String] = [:]
         for image in images where try await !lab.hasRegistry(of: image) {
             if ForeignRegistry.name(in: image) != nil { lab.events(.note("Fetching \(image) for the machines")) }
             do {
-                references[image] = try await lab.fleet.prefetch(image, for: lab.name, order: lab.topology.imageOrder)
+                references[image] = try await lab.fleet.prefetch(
+                    image, for: lab.name, order: lab.topology.imageOrder, access: .allLogins)
             } catch let failure as ImagePrefetch.Failure {
                 if !failure.isHubUnreachable { lab.events(.note("Cannot fetch \(image): \(failure)")) }
             }

@@ -5,7 +5,7 @@ import Processes
 
 /// Deploys a stack with the builds of this computer, and waits until all services run or have failed.
 ///
-/// The `docker` client is that of a manager: this computer may have none, or one that reads other files.
+/// Each deployment closes the lab's network first. The `docker` client is that of a manager: this computer may have none, or one that reads other files.
 public struct StackDeployment: Sendable {
     private let lab: Workspace
     private let stack: Stack
@@ -40,6 +40,8 @@ public struct StackDeployment: Sendable {
     ///
     /// - Returns: the stack with these builds, for ``submit(_:on:anew:prunes:)``.
     package func prepare(on manager: String) async throws -> Stack {
+        // The host fetches the images of a closed lab.
+        try await NetworkClosure(lab).isolate()
         var stack = try await ImageBuild(events: lab.events).run(stack)
         if stack.dependsOnClient, let version = try await run("docker --version", on: manager).text.firstMatch(of: #/\d{1,4}/#) {
             stack.clientVersion = Int(version.0) ?? stack.clientVersion
@@ -57,6 +59,7 @@ public struct StackDeployment: Sendable {
     ///
     /// - Parameter prunes: removes the services that the stack no longer has.
     package func submit(_ stack: Stack, on manager: String, anew: Bool, prunes: Bool = false) async throws {
+        try await NetworkClosure(lab).isolate()
         try await StackMounts(lab: lab, sources: stack.mounts).copy(anew: anew)
         for network in stack.externalNetworks {
             // Fails if the swarm has it already.

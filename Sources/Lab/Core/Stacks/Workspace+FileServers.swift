@@ -5,7 +5,7 @@ import MachineModel
 extension Workspace {
     /// Refuses a stack whose volume is on a file server that the lab's closed network does not reach. Its mount would only hang or fail.
     package func checkFileServers(of stack: Stack) async throws {
-        guard let allowed, !stack.remoteVolumes.isEmpty else { return }
+        guard let allowed = settings.isolated.allowances(for: topology), !stack.remoteVolumes.isEmpty else { return }
         let addresses = try await machines().flatMap { [$0.reservedAddress].compactMap(\.self) + $0.furtherAddresses }
         let own =
             ["", "localhost", "127.0.0.1"] + topology.machines.flatMap { [$0.name.lowercased()] + $0.request.fixedAddresses }

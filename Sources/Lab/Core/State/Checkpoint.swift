@@ -57,6 +57,8 @@ public struct Checkpoint: Codable, Sendable, Equatable {
     var files: [String: String]?
     /// The lab's ``LabState/provisioning``; nil in checkpoints of older versions, until it changes.
     var provisioning: [String: String]?
+    /// The stages that the machines have completed; nil until the lab's ``LabState/stages`` change.
+    var stages: [SetupStage]?
     /// At a restart point: the services and nodes of the tasks that write to their node's disk.
     var mountedNodes: [String]?
     /// False while the checkpoint is being created or removed, and after an interruption of either.

@@ -8,11 +8,18 @@ public struct LabLocator: Sendable {
         public var file: URL
         public var source: String
         public var warnings: [Diagnostic]
+        /// True if ``file`` is a Compose file, and ``source`` is generated.
+        var isGenerated = false
 
         /// True for a lab that comes with Swarmlab.
         public var isShipped: Bool {
             file.resolvingSymlinksInPath().deletingLastPathComponent().path
                 == LabLocator.shippedFolder?.resolvingSymlinksInPath().path
+        }
+
+        var origin: LabSettings.Origin {
+            if isGenerated { return .composeFile }
+            return topology.isLesson && !isShipped ? .thirdPartyLesson : .labFile
         }
     }
 
@@ -117,12 +124,13 @@ public struct LabLocator: Sendable {
             found.warnings = []
             return found
         }
-        if purpose == .creating, isFile(file), !state.isTrial {
+        let isGenerated = state.settings.origin == .composeFile
+        if purpose == .creating, isFile(file), !isGenerated {
             throw LabError(
                 "\(state.file) now describes lab \"\(try present.get().topology.name)\"; name that file, or take "
                     + "\"\(state.name)\" down (\(store.command("down", state.name)))")
         }
-        return Found(topology: try state.topology(), file: file, source: state.source, warnings: [])
+        return Found(topology: try state.topology(), file: file, source: state.source, warnings: [], isGenerated: isGenerated)
     }
 
     /// Refuses a file whose lab has the name of another one that is up.

@@ -1,6 +1,5 @@
 import Foundation
 import LabFile
-import MachineModel
 
 /// The saved state of a lab that is up, in `<store>/labs/NAME.json`.
 public struct LabState: Codable, Sendable, Equatable {
@@ -8,21 +7,9 @@ public struct LabState: Codable, Sendable, Equatable {
     public var file: String
     /// The text of the lab file when the lab came up, in case the file disappears.
     public var source: String
-    public var orchestrator: Orchestrator
-    /// True if new machines are containers.
-    public var isLight: Bool
-    /// True if the lab came up with `faithful: false`.
-    public var hasShortTimers = false
+    public var settings: LabSettings
     /// True if a test command or a script has had the machines.
     var hasRunTests = false
-    /// The value of `--engine-version` with which the lab came up.
-    public var engineVersion: String?
-    /// The value of `--system` with which the lab came up.
-    public var system: String?
-    /// The seed that has chosen the lab's puzzle.
-    public var seed: Int?
-    /// The value of `--allow` with which the lab came up; empty after a test without that option, and nil after neither.
-    public var allowed: [Allowance]?
     /// The machines that `lab down` removes. Recorded before they are created.
     public var machines: [String]
     public var created: Date
@@ -46,15 +33,14 @@ public struct LabState: Codable, Sendable, Equatable {
     var isInTransit = false
 
     public init(
-        name: String, file: String, source: String, orchestrator: Orchestrator = .swarmd, isLight: Bool = false,
+        name: String, file: String, source: String, settings: LabSettings = LabSettings(),
         machines: [String] = [], created: Date = Date(), isComplete: Bool = false, checkpoints: [Checkpoint] = [],
         suspension: Suspension? = nil
     ) {
         self.name = name
         self.file = file
         self.source = source
-        self.orchestrator = orchestrator
-        self.isLight = isLight
+        self.settings = settings
         self.machines = machines
         self.created = created
         self.isComplete = isComplete
@@ -68,15 +54,9 @@ public struct LabState: Codable, Sendable, Equatable {
         name = try values.decode(String.self, forKey: .name)
         file = try values.decode(String.self, forKey: .file)
         source = try values.decode(String.self, forKey: .source)
-        orchestrator = try values.decode(Orchestrator.self, forKey: .orchestrator)
-        isLight = try values.decodeIfPresent(Bool.self, forKey: .isLight) ?? false
-        hasShortTimers = try values.decodeIfPresent(Bool.self, forKey: .hasShortTimers) ?? false
+        settings = try values.decodeIfPresent(LabSettings.self, forKey: .settings) ?? StoredLabSettings(from: decoder).migrated
         // Without a record, a test may have changed the machines.
         hasRunTests = try values.decodeIfPresent(Bool.self, forKey: .hasRunTests) ?? true
-        engineVersion = try values.decodeIfPresent(String.self, forKey: .engineVersion)
-        system = try values.decodeIfPresent(String.self, forKey: .system)
-        seed = try values.decodeIfPresent(Int.self, forKey: .seed)
-        allowed = try values.decodeIfPresent([Allowance].self, forKey: .allowed)
         machines = try values.decode([String].self, forKey: .machines)
         created = try values.decode(Date.self, forKey: .created)
         isComplete = try values.decode(Bool.self, forKey: .isComplete)
@@ -109,9 +89,6 @@ public struct LabState: Codable, Sendable, Equatable {
     /// True if only the command that holds the lab's lock has a use for it.
     public var isAbandonedIfUnlocked: Bool { isTemporary || isInTransit }
 
-    /// True for the swarm that `lab try --keep` has left. Its ``file`` is a Compose file, and its ``source`` was generated.
-    var isTrial: Bool { source.wholeMatch(of: #/name: "[^"]+"\nmanagers: \d+\nworkers: \d+\n/#) != nil }
-
     /// Takes the text of an edited lab file. The checkpoints of runs keep the text that their steps came from.
     mutating func replaceSource(by text: String) {
         guard text != source else { return }
@@ -120,6 +97,26 @@ public struct LabState: Codable, Sendable, Equatable {
         }
         source = text
     }
+
+    /// Replaces the record of completed set-up steps. Each checkpoint keeps the record that matches its machines.
+    mutating func replaceStages(by new: [SetupStage]) {
+        guard new != stages else { return }
+        for index in checkpoints.indices where !checkpoints[index].isStage {
+            checkpoints[index].stages = checkpoints[index].stages ?? stages
+        }
+        stages = new
+    }
+
+    /// Returns the stages that the machines in a checkpoint have completed.
+    func stages(in checkpoint: Checkpoint) -> [SetupStage] {
+        guard let index = stages.firstIndex(where: { $0.checkpoint == checkpoint.name }) else {
+            return checkpoint.stages ?? stages
+        }
+        return Array(stages[...index])
+    }
+
+    /// Returns the number of set-up steps that the machines in a checkpoint have completed.
+    func setupSteps(in checkpoint: Checkpoint) -> Int { stages(in: checkpoint).dropFirst().count }
 
     /// The complete checkpoint with this name.
     public func checkpoint(_ name: String) -> Checkpoint? { checkpoints.first { $0.name == name && $0.isComplete } }
@@ -130,15 +127,6 @@ public struct LabState: Codable, Sendable, Equatable {
         let (topology, diagnostics) = TopologyReader.read(source)
         guard let topology else { throw InvalidLabFile(file: file, diagnostics: diagnostics) }
         return topology
-    }
-
-    /// The orchestrator of a lab if the command line does not name one. A lab that is up keeps its orchestrator, unless the lab
-    /// file has changed to another one.
-    public static func orchestrator(of topology: Topology, store: LabStore) -> Orchestrator {
-        guard let state = try? store.load(topology.name),
-            TopologyReader.read(state.source).topology?.orchestrator == topology.orchestrator
-        else { return topology.orchestrator }
-        return state.orchestrator
     }
 }
 

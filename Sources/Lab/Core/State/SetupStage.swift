@@ -2,6 +2,8 @@
 struct SetupStage: Codable, Sendable, Equatable {
     /// The inputs of this stage, without those of the earlier ones.
     var key: StageKey
+    /// Nil unless the step ran on the host.
+    var observed: ObservedFiles?
     /// The IDs of the machines that `lab up` has created.
     var machines: [String] = []
     /// The variables that the set-up has captured so far.

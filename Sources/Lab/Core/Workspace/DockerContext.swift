@@ -149,6 +149,7 @@ struct DockerContext: Sendable {
 extension Workspace {
     /// Returns the ``environment`` for tests, in which Docker's client reaches the first manager.
     public func testEnvironment() async throws -> LabEnvironment {
+        try await NetworkClosure(self).isolate()
         guard let manager = await DockerContext.manager(of: self) else { return environment }
         return environment.adding(try await fleet.environment(of: manager))
     }

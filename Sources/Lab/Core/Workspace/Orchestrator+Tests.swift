@@ -3,10 +3,8 @@ import MachineModel
 
 extension Orchestrator {
     /// Returns the orchestrator of a test that names none. Tests predict production, so it is Docker's own wherever its published ports work.
-    ///
-    /// - Parameter hasSystems: true if the nodes run cloud images, which are always virtual machines.
-    package static func forTests(on fleet: any Fleet, isLight: Bool, hasSystems: Bool = false) async -> Orchestrator {
-        isLight && !hasSystems ? await fleet.kernelSupport().orchestrator(preferring: .engine) : .engine
+    static func forTests(on fleet: any Fleet, isLight: Bool) async -> Orchestrator {
+        isLight ? await fleet.kernelSupport().orchestrator(preferring: .engine) : .engine
     }
 
     /// Returns the line that tells a tester which orchestrator decides on the results of a test.

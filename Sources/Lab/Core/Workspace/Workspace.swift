@@ -2,10 +2,12 @@ import Foundation
 import LabFile
 import MachineHost
 import MachineModel
+import MachineRegistry
 
 /// A lab together with its machines and its saved state.
 public struct Workspace: Sendable {
     public internal(set) var topology: Topology
+    public internal(set) var settings: LabSettings
     public let file: URL
     public let source: String
     public let fleet: any Fleet
@@ -17,8 +19,6 @@ public struct Workspace: Sendable {
     var isNew = false
     /// True if the machines may hold the user's work, so that this command must not replace them by new ones.
     public var keepsMachines = false
-    /// The exceptions that the command line adds to those of the lab file. Any value closes the network, also an empty one.
-    public var allowedByOption: [Allowance]?
     /// False if the machines' users must not get the private images that this computer's user can read.
     public var usesLogins = true
     /// The addresses that new machines get if the lab file names none.
@@ -29,10 +29,13 @@ public struct Workspace: Sendable {
     public var isFresh = false
     public var workstation: (any Workstation)?
 
+    /// - Parameter topology: already has the settings applied.
     public init(
-        topology: Topology, file: URL, source: String, fleet: any Fleet, store: LabStore, events: @escaping LabEvents = { _ in }
+        topology: Topology, settings: LabSettings, file: URL, source: String, fleet: any Fleet, store: LabStore,
+        events: @escaping LabEvents = { _ in }
     ) {
         self.topology = topology
+        self.settings = settings
         self.file = file
         self.source = source
         self.fleet = fleet
@@ -40,44 +43,29 @@ public struct Workspace: Sendable {
         self.events = events
     }
 
-    /// Opens a lab as it was created, or as its file describes it.
-    ///
-    /// - Parameters:
-    ///   - orchestrator: replaces that of the lab.
-    ///   - isLight: true if the user asks for light machines.
-    ///   - isFaithful: replaces the setting of the lab.
-    ///   - engine: replaces the versions of the lab's engines.
-    ///   - system: replaces the systems of the lab's machines.
-    ///   - seed: chooses a puzzle, unless the lab is up with one.
+    /// Opens a lab with settings that are already resolved.
     public init(
-        _ found: LabLocator.Found, fleet: any Fleet, store: LabStore, orchestrator: Orchestrator? = nil, isLight: Bool = false,
-        isFaithful: Bool? = nil, engine: EngineSource? = nil, system: SystemSource? = nil, seed: Int? = nil,
+        _ found: LabLocator.Found, settings: LabSettings, fleet: any Fleet, store: LabStore,
         events: @escaping LabEvents = { _ in }
     ) throws {
-        let state = try store.load(found.topology.name)
-        let found = found.continuing(state, in: store)
-        var topology = (state?.seed ?? seed).map(found.topology.drawn) ?? found.topology
-        topology.orchestrator = orchestrator ?? LabState.orchestrator(of: topology, store: store)
-        if let system = try system ?? state?.system.map(SystemSource.init) {
-            try topology.replaceSystems(by: system)
-        }
-        if orchestrator == nil, !topology.namesOrchestrator, topology.prefersEngine { topology.orchestrator = .engine }
+        let found = found.continuing(try store.load(found.topology.name), in: store)
+        var topology = try settings.applied(to: found.topology)
         if let conflict = topology.conflictWithSystems { throw LabError(conflict) }
         // Another instance probably uses the subnet of the lab file.
         if store.instance != nil { topology.network = nil }
-        topology.isLight = isLight || state?.isLight ?? false
-        topology.isFaithful = isFaithful ?? Self.isFaithful(topology, upAs: state)
-        topology.engine = try engine ?? state?.engineVersion.map(EngineSource.init)
-        self.init(topology: topology, file: found.file, source: found.source, fleet: fleet, store: store, events: events)
-        allowedByOption = state?.allowed
+        self.init(
+            topology: topology, settings: settings, file: found.file, source: found.source, fleet: fleet, store: store,
+            events: events)
     }
 
-    /// A lab that is up keeps its setting, unless its file has changed to another one. A lesson always does, so that a learner can go on
-    /// after an upgrade of the course.
-    private static func isFaithful(_ topology: Topology, upAs state: LabState?) -> Bool {
-        guard let state else { return topology.isFaithful }
-        let isUnchanged = TopologyReader.read(state.source).topology?.isFaithful == topology.isFaithful
-        return isUnchanged || topology.isLesson ? !state.hasShortTimers : topology.isFaithful
+    /// Opens a lab, and resolves its settings.
+    public init(
+        _ found: LabLocator.Found, flags: LabSettings.Flags = .init(), fleet: any Fleet, store: LabStore,
+        events: @escaping LabEvents = { _ in }
+    ) async throws {
+        let state = try store.load(found.topology.name)
+        let settings = try await LabSettings.resolve(flags, for: found, storedIn: state, on: fleet, events: events)
+        try self.init(found, settings: settings, fleet: fleet, store: store, events: events)
     }
 
     /// Locks the lab as soon as no other command uses it.
@@ -91,10 +79,12 @@ public struct Workspace: Sendable {
     public func command(_ verb: String) -> String { store.command(verb, name) }
 
     /// The exceptions from the lab's closed network, as they should be; nil if it should be open.
-    package var allowed: [Allowance]? {
-        guard allowedByOption != nil || topology.allowed != nil || topology.deploysStacks else { return nil }
-        let all = (topology.allowed ?? []) + (allowedByOption ?? [])
-        return all.contains(.all) ? nil : all
+    package var allowed: [Allowance]? { settings.allowances(for: topology) }
+
+    /// The registries and logins with which the host fetches the lab's images.
+    var registryAccess: RegistryAccess {
+        if settings.origin == .thirdPartyLesson { return .anonymous }
+        return usesLogins ? .allLogins : .mirrorLogin
     }
 
     /// The name of the lab's network while that is closed.

@@ -72,36 +72,4 @@ public struct Secrets: Sendable {
         secrets.names = names.filter { value, _ in !SecretPattern.isOrdinary(value) }
         return secrets
     }
-
-    /// Replaces each secret by a reference, from which ``restoring(_:isShell:)`` gets it back.
-    ///
-    /// - Parameter isShell: true if values are in the double quotes of a shell.
-    public func withholding(_ text: String, isShell: Bool = false) -> String {
-        replacing(in: text, forms: { [isShell ? Self.inDoubleQuotes($0) : $0] }, by: Self.reference)
-    }
-
-    /// Replaces the references of ``withholding(_:isShell:)`` by the present values. Those of unknown variables stay.
-    public func restoring(_ text: String, isShell: Bool = false) -> String {
-        names.reduce(text) { text, secret in
-            text.replacingOccurrences(
-                of: Self.reference(secret.value), with: isShell ? Self.inDoubleQuotes(secret.key) : secret.key)
-        }
-    }
-
-    private func replacing(in text: String, forms: (String) -> [String], by replacement: (String) -> String) -> String {
-        var result = text
-        // A secret may contain another one.
-        for (value, name) in names.sorted(by: { $0.key.count > $1.key.count }) {
-            for form in forms(value) where Data(result.utf8).range(of: Data(form.utf8)) != nil {
-                result = result.replacingOccurrences(of: form, with: replacement(name), options: .literal)
-            }
-        }
-        return result
-    }
-
-    private static func reference(_ name: String) -> String { "<withheld \(name)>" }
-
-    private static func inDoubleQuotes(_ value: String) -> String {
-        value.map { "\\\"$`".contains($0) ? "\\\($0)" : String($0) }.joined()
-    }
 }

@@ -14,6 +14,7 @@ enum SSHCommand {
             try await machine.requireWritableDisk()
             throw MachineError.failed("Error: Cannot run SSH command: Host \"\(name)\" is not running")
         }
+        if let network = machine.configuration.driver.network { try await session.machines.verify(network: network) }
         try await SharedFolders(machine).revive()
         try machine.ssh.command(Array(session.names.dropFirst())).replaceProcess()
     }

@@ -68,6 +68,9 @@ struct ClosedNetwork: Sendable {
         if guardProcess.id == nil { try await startGuard(program) }
     }
 
+    /// Returns true if the rules are in force and the guard is running.
+    func isIntact() throws -> Bool { try guardProcess.id != nil && rules().map(RuleProbe.verdict) == .inForce }
+
     /// Loads the rules again if they have gone or changed, as after `nft flush ruleset`. Returns true then.
     func repair() async throws -> Bool {
         guard let seen = try rules(), RuleProbe.verdict(on: seen) == .missing else { return false }

@@ -25,6 +25,13 @@ extension Machines {
         try await ClosedNetwork(name, in: store).enforce(on: host)
     }
 
+    /// Restores the rules and the guard of a closed network if they are gone. An intact network costs no call to libvirt.
+    public func verify(network name: String) async throws {
+        let network = ClosedNetwork(name, in: store)
+        guard try !network.isIntact() else { return }
+        try await network.enforce(on: host)
+    }
+
     /// Lets the machines of a closed network reach everything again.
     public func open(network name: String) async throws { try await ClosedNetwork(name, in: store).open() }
 

@@ -60,7 +60,7 @@ struct ProvisioningAccess: Sendable {
 
     private func savePermit(for sources: PackageSources, in network: ClosedNetwork) async throws {
         // A third-party lesson could name any server as its mirror, or reach it through the user's proxy.
-        let isUntrusted = try machines.store.policy(of: network.name)?.isAnonymous == true
+        let isUntrusted = try machines.store.policy(of: network.name)?.isUntrusted == true
         let allowances = isUntrusted ? [] : sources.servers.sorted { $0.description < $1.description }
         let servers = await mapConcurrently(allowances, limit: 8) { allowance -> ProvisioningPermit.Server? in
             guard case .port(let host, let port) = allowance else { return nil }

@@ -10,8 +10,8 @@ public struct NetworkPolicy: Codable, Sendable, Equatable {
     public var registries: [String] = []
     /// The files of Docker and Podman with the logins that the host uses there.
     public var loginFiles: [String] = []
-    /// True if the mirror must not use its own login for these machines. Nil in files of earlier releases.
-    public var isAnonymous: Bool?
+    /// True for a third-party lesson, which gets neither the mirror's login nor private package mirrors. Nil in files of 9c9f9315.
+    public var isUntrusted: Bool?
     /// The addresses of the allowed names when the network was closed. Machines get these, so that names and rules agree.
     package var addresses: [String: [String]] = [:]
 
@@ -41,6 +41,12 @@ extension MachineStore {
         do { return try JSONDecoder().decode(NetworkPolicy.self, from: Data(contentsOf: policyFile(of: network))) } catch {
             throw MachineError.failed("cannot read \(policyFile(of: network).path): delete it, and bring its lab up again")
         }
+    }
+
+    /// Returns the policy for the machine with an address; nil if its network is open.
+    package func policy(ofMachineAt address: String) -> NetworkPolicy? {
+        let driver = names().lazy.compactMap { try? load($0).driver }.first { $0.ipAddress == address }
+        return try? driver?.network.flatMap(policy(of:))
     }
 
     package func save(_ policy: NetworkPolicy, of network: String) throws {

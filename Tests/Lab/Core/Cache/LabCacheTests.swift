@@ -1,89 +1,15 @@
 import Foundation
 import LabFakes
 import MachineHost
-import Processes
 import Synchronization
 import Testing
 
 @testable import LabCore
 @testable import LabFile
 
-/// A lab with a set-up, on machines in memory that can be parked.
-private final class Project: Sendable {
-    let fixture = LabFixture(
-        FakeFleet(onMachine: { _, command in
-            CommandResult(status: command == "false" ? 1 : 0, standardOutput: Data("\(command)\n".utf8))
-        }))
-    let parking: FakeParking
-    private let notes = Mutex<[String]>([])
-
-    static let lab = """
-        name: shop
-        managers: {count: 1, memory: 512, labels: {zone: a}}
-        workers: 1
-        variables: {colour: red, unused: one}
-        setup:
-          - {on: manager-1, run: "paint ${colour}", capture: {painted: "paint (.*)"}}
-          - {on: host, run: "bash play.sh; export PLAYED=yes", sources: [roles/]}
-          - {on: worker-1, run: "last ${painted}"}
-        steps:
-          - {on: manager-1, run: "test ${painted}"}
-
-        """
-
-    init() throws {
-        parking = FakeParking(for: fixture.fleet, store: fixture.store.machines)
-        fixture.fleet.store.withLock { $0 = fixture.store.machines }
-        try write("x.yaml", Self.lab)
-        try write("play.sh", "test -s $ANSIBLE_INVENTORY")
-        try write("roles/web/main.yml", "one")
-    }
-
-    deinit { fixture.end() }
-
-    var entries: [ParkingLot.Entry] { ParkingLot(store: fixture.store.machines).entries }
-    var said: String { notes.withLock { $0.joined(separator: "\n") } }
-
-    func write(_ path: String, _ text: String) throws {
-        let file = fixture.root.appending(path: path)
-        try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
-        try Data(text.utf8).write(to: file)
-    }
-
-    func edit(_ path: String, _ old: String, _ new: String) throws {
-        let text = try String(contentsOf: fixture.root.appending(path: path), encoding: .utf8)
-        try #require(text.contains(old))
-        try write(path, text.replacing(old, with: new))
-    }
-
-    func workspace() throws -> Workspace {
-        var lab = try fixture.workspace(String(contentsOf: fixture.root.appending(path: "x.yaml"), encoding: .utf8))
-        lab.events = { [self] in if case .note(let text) = $0 { notes.withLock { $0.append(text) } } }
-        return lab
-    }
-
-    @discardableResult
-    func up(isFresh: Bool = false) async throws -> LabUp.Summary {
-        notes.withLock { $0 = [] }
-        var options = LabUp.Options(timeout: .seconds(2))
-        options.isFresh = isFresh
-        return try await LabStart(workspace(), options: options).run()
-    }
-
-    func down() async throws { _ = try await fixture.down("shop") }
-
-    /// Brings the lab up and takes it down.
-    @discardableResult
-    func cycle() async throws -> LabUp.Summary {
-        let summary = try await up()
-        try await down()
-        return summary
-    }
-}
-
 @Suite struct LabCacheTests {
     @Test func theSecondStartResumesWithTheValuesAndTheSessionOfTheSetup() async throws {
-        let project = try Project()
+        let project = try CachedProject()
         #expect(try await project.cycle().setupSteps == 3)
         #expect(project.fixture.fleet.names.isEmpty)
         try project.edit("x.yaml", "steps:\n", "steps:\n  - {on: host, run: 'test $PLAYED = yes'}\n")
@@ -112,7 +38,7 @@ private final class Project: Sendable {
         ("name: shop", "name: shop\nstandIns: true", "standIns"),
     ])
     func anEditOfTheMachinesIsAMissThatNamesIt(old: String, new: String, name: String) async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try await project.cycle()
         try project.edit("x.yaml", old, new)
         let summary = try await project.up()
@@ -129,7 +55,7 @@ private final class Project: Sendable {
     ])
     func anEditOfTheSetupResumesBeforeThatStep(file: String, old: String, new: String, repeated: Int, phrase: String) async throws
     {
-        let project = try Project()
+        let project = try CachedProject()
         try await project.cycle()
         try project.edit(file, old, new)
         let summary = try await project.cycle()
@@ -144,7 +70,7 @@ private final class Project: Sendable {
         ("name: shop", "name: shop\ndescription: A shop"),
     ])
     func otherEditsAreHits(old: String, new: String) async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try await project.cycle()
         try project.edit("x.yaml", old, new)
         let summary = try await project.up()
@@ -152,7 +78,7 @@ private final class Project: Sendable {
     }
 
     @Test func theInputsOfADeploymentAreItsFilesSecretsVariablesAndDigests() async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try project.write("x.yaml", "name: shop\nmanagers: 1\nsetup: [{deploy: compose.yaml}]")
         try project.write(
             "compose.yaml",
@@ -165,7 +91,9 @@ private final class Project: Sendable {
         for (file, text) in [".env": "MODE=one", "key.txt": "one", "html/index.html": "one"] { try project.write(file, text) }
         project.fixture.fleet.state.withLock { $0.publishedImages["registry.example/web:1"] = "sha256:1" }
         let lab = try project.workspace()
-        let inputs = StepInputs(lab: lab, setup: lab.topology.setup[0], before: SetupStage(key: StageKey()), environment: [:])
+        let inputs = StepInputs(
+            lab: lab, setup: lab.topology.setup[0], before: SetupStage(key: StageKey()), environment: [:],
+            project: ProjectTree(of: lab))
         func changes(after edit: () throws -> Void) async throws -> [String] {
             let before = try await inputs.key(builds: true)
             try edit()
@@ -183,27 +111,12 @@ private final class Project: Sendable {
         #expect(try await inputs.key(builds: true).obstacle == "the digest of registry.example/web:1 is unknown")
     }
 
-    @Test func aHostStepDependsOnTheVariablesThatItsSourcesName() async throws {
-        let project = try Project()
-        try project.write("roles/web/main.yml", "password: {{ lookup('env', 'DB_PASSWORD') }}")
-        let lab = try project.workspace()
-        func key(_ environment: [String: String]) async throws -> StageKey {
-            try await StepInputs(
-                lab: lab, setup: lab.topology.setup[1], before: SetupStage(key: StageKey()), environment: environment
-            )
-            .key(builds: true)
-        }
-        let changes = try await key(["DB_PASSWORD": "a", "JOB": "1"])
-            .changes(since: key(["DB_PASSWORD": "b", "JOB": "2", "ANSIBLE_FORKS": "3"]))
-        #expect(changes == ["the variable ANSIBLE_FORKS", "the variable DB_PASSWORD"])
-    }
-
     @Test(arguments: [
         (", sources: [roles/]", "", "has no \"sources\""), ("[roles/]", "[rolls/]", "rolls does not exist"),
         ("bash play.sh", "date +%N >roles/stamp", "roles/ has changed while it ran"),
     ])
     func aStepWithUnknownInputsEndsTheCaching(old: String, new: String, reason: String) async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try project.edit("x.yaml", old, new)
         try await project.cycle()
         #expect(project.said.contains(reason))
@@ -212,7 +125,7 @@ private final class Project: Sendable {
     }
 
     @Test func aFailedStepTakesTheLabDownAndKeepsTheEarlierOnes() async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try project.edit("x.yaml", "last ${painted}", "false")
         let error = await #expect(throws: LabError.self) { try await project.up() }
         #expect(error?.description.hasPrefix("step 3 of the set-up has failed (") == true)
@@ -222,7 +135,7 @@ private final class Project: Sendable {
     }
 
     @Test func aLabThatIsUpRefusesAnotherSetupAndANewMachine() async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try await project.up()
         #expect(try await project.up().isNothing)
         #expect(try LabCheckpoints(project.workspace()).all().isEmpty)
@@ -238,7 +151,7 @@ private final class Project: Sendable {
     }
 
     @Test func aLabThatIsUpRefusesAMachineThatItsFileHasGained() async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try await project.up()
         try project.edit("x.yaml", "workers: 1", "workers: 2")
         let error = await #expect(throws: LabError.self) { try await project.up() }
@@ -246,7 +159,7 @@ private final class Project: Sendable {
     }
 
     @Test func theStateBeforeTheStepsOfANewLabIsNotSavedAgain() async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try await project.up()
         var lab = try project.workspace()
         lab.isNew = true
@@ -259,7 +172,7 @@ private final class Project: Sendable {
     }
 
     @Test func freshBuildsTheLabAndReplacesItsEntry() async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try await project.cycle()
         let former = project.entries.map(\.id)
         #expect(try await !project.up(isFresh: true).isFromCache)
@@ -269,7 +182,7 @@ private final class Project: Sendable {
 
     @Test(arguments: [(6.0, true), (8.0, false), (-1.0, false)])
     func anEntryExpires(days: Double, resumes: Bool) async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try await project.cycle()
         let entry = try #require(project.entries.first)
         try ParkingLot.write(.init(owner: "shop", built: Date() - days * 86400), in: entry.folder)
@@ -279,7 +192,7 @@ private final class Project: Sendable {
     }
 
     @Test func anotherQEMUIsAMiss() async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try await project.cycle()
         project.parking.state.withLock { $0.origins["QEMU"] = "8.2" }
         #expect(try await !project.up().isFromCache)
@@ -288,7 +201,7 @@ private final class Project: Sendable {
 
     @Test(arguments: ["park", "unpark", "rewind"])
     func afterAFailureOfTheCacheTheLabIsBuilt(call: String) async throws {
-        let project = try Project()
+        let project = try CachedProject()
         project.parking.state.withLock { $0.failing = [call] }
         project.fixture.fleet.state.withLock { $0.failing = [call] }
         try await project.cycle()
@@ -298,14 +211,14 @@ private final class Project: Sendable {
     }
 
     @Test func aFullDiskOnlyEndsTheCaching() async throws {
-        let project = try Project()
+        let project = try CachedProject()
         project.parking.state.withLock { $0.hasRoom = false }
         #expect(try await project.cycle().setupSteps == 3)
         #expect(project.said.contains("because the disk is nearly full") && project.entries.isEmpty)
     }
 
     @Test func aLabThatWasInterruptedOnItsWayIsRemovedFirst() async throws {
-        let project = try Project()
+        let project = try CachedProject()
         try await project.up()
         try project.fixture.store.update("shop") { $0.isInTransit = true }
         let summary = try await project.up()

@@ -69,7 +69,7 @@ import Testing
         #expect(fixture.fleet.calls.last == "checkpoint well m1 m2 m3")
 
         var state = try fixture.store.loadUp("three")
-        state.isLight = true
+        state.settings.isLight = true
         try fixture.store.save(state)
         let calls = fixture.fleet.calls.count
         try await checkpoints.create("light", whenIdle: true)

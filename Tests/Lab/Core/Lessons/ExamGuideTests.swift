@@ -93,7 +93,7 @@ import Testing
             let text = Self.file.replacing("\(check),", with: "\(check), capture: {id: {whole: true}},")
             let topology = try #require(TopologyReader.read(text).topology)
             let found = LabLocator.Found(topology: topology, file: lab.file, source: text, warnings: [])
-            #expect(try Workspace(found, fleet: lab.fleet, store: lab.store).source == (isKept ? Self.file : text))
+            #expect(try await Workspace(found, fleet: lab.fleet, store: lab.store).source == (isKept ? Self.file : text))
         }
     }
 

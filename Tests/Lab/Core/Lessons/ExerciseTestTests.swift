@@ -24,7 +24,7 @@ import Testing
               - {text: x, on: a, run: create one --force, timeout: 2s, check: {on: a, run: list one, missing: none}, \(keys)}
               - {on: a, run: list one}
             """)
-        lab.topology.isLight = true
+        lab.setLight()
         _ = try await LabUp(lab).run()
         var options = LabRunner.Options()
         options.variants = variants ? try Pattern("^") : nil
@@ -74,7 +74,7 @@ import Testing
         defer { fixture.end() }
         let exercise = "text: x, on: a, run: create, timeout: 2s, check: {on: a, run: list}, alternatives: [\(alternative)]"
         var lab = try fixture.workspace("name: t\nmachines: {a: none}\nsteps: [{on: a, run: setup}, {\(exercise)}]")
-        lab.topology.isLight = true
+        lab.setLight()
         _ = try await LabUp(lab).run()
         let reasons = try await run(lab).results[1].reasons
         #expect(reasons.last?.hasPrefix("expected alternative 1 of step 2 to succeed") == true)
@@ -103,7 +103,7 @@ import Testing
             machines: {a: {role: none}}
             steps: [{on: a, run: clear}, {text: x, on: a, run: create one, check: {on: a, run: list, missing: none}}]
             """)
-        lab.topology.isLight = true
+        lab.setLight()
         _ = try await LabUp(lab).run()
         var options = LabRunner.Options()
         options.variants = try Pattern("^")
@@ -125,7 +125,7 @@ import Testing
         defer { fixture.end() }
         let exercise = "text: x, on: a, run: create one --force, check: {on: a, run: list, missing: none}"
         var lab = try fixture.workspace("name: t\nmachines: {a: none}\nsteps: [{on: a, run: clear}, {\(exercise)}]")
-        lab.topology.isLight = true
+        lab.setLight()
         _ = try await LabUp(lab).run()
         var options = LabRunner.Options()
         options.variants = try Pattern("^")
@@ -170,7 +170,7 @@ import Testing
               - {on: a, run: setup}
               - {text: x, break: {on: a, run: damage}, on: a, run: mend, alternatives: {run: sudo mend}, check: {on: a, run: ask}}
             """)
-        lab.topology.isLight = true
+        lab.setLight()
         _ = try await LabUp(lab).run()
         #expect(try await run(lab).exitStatus == 0)
         #expect(state.withLock { $0.setups } == (isRestored ? 1 : 2))
@@ -199,7 +199,7 @@ import Testing
         let puzzle = "text: x, break: {on: a, run: remove one}, on: a, run: create one, check: {on: a, run: list one, missing: m}"
         var lab = try lesson.lab.workspace(
             "name: t\nmachines: {a: none}\nsteps: [{on: a, run: create one}, {name: p, \(puzzle)}, {name: q, \(puzzle)}]")
-        lab.topology.isLight = true
+        lab.setLight()
         _ = try await LabUp(lab).run()
         var options = LabRunner.Options()
         options.variants = try Pattern("^q$")

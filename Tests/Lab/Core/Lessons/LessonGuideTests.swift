@@ -255,9 +255,10 @@ import Testing
         defer { lesson.lab.end() }
         #expect(try await verdicts(Self.puzzles, lesson) == Array(repeating: .passed, count: 9))
         var workspace = try lesson.lab.workspace(Self.puzzles)
-        workspace.topology = workspace.topology.drawn(by: 3)
+        workspace.settings.seed = 3
+        workspace.topology = try workspace.settings.applied(to: workspace.topology)
         _ = try await LabUp(workspace).run()
-        #expect(try lesson.lab.store.load("t")?.seed == 3)
+        #expect(try lesson.lab.store.load("t")?.settings.seed == 3)
         try await lesson.learn(in: workspace) { _ in
             try await lesson.wait("the symptom") { $0.exercises.map(\.title) == ["Symptom"] && $0.missing == "gone" }
             #expect(lesson.view.afterwards == nil)

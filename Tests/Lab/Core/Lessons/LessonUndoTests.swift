@@ -9,7 +9,7 @@ import Testing
         var lab = try lesson.lab.workspace(
             LessonFixture.lesson.replacing("steps:", with: "lesson: {\(settings)}\nsteps:")
                 .replacing("    run: create one\n", with: "    run: create one\n    \(first)\n"))
-        lab.topology.isLight = true
+        lab.setLight()
         _ = try await LabUp(lab).run()
         return lab
     }

@@ -364,7 +364,7 @@ import Testing
         #expect(
             error?.description == "lab \"three\" is up with orchestrator engine, which existing machines cannot change; "
                 + "take it down first (lab down three), or use --orchestrator engine")
-        #expect(try fixture.store.load("three")?.orchestrator == .engine)
+        #expect(try fixture.store.load("three")?.settings.orchestrator == .engine)
         #expect(fixture.fleet.calls == calls)
         // Existing machines need no check.
         fixture.fleet.state.withLock { $0.failing = ["check"] }
@@ -373,19 +373,6 @@ import Testing
         fixture.fleet.state.withLock { $0.failing = [] }
         _ = try await fixture.up(three)
         #expect(fixture.fleet.state.withLock { $0.requests.suffix(3).map(\.orchestrator) } == [.swarmd, .swarmd, .swarmd])
-    }
-
-    @Test func `a lab keeps its orchestrator`() throws {
-        let fixture = LabFixture()
-        defer { fixture.end() }
-        let topology = try #require(TopologyReader.read(three).topology)
-        #expect(LabState.orchestrator(of: topology, store: fixture.store) == .swarmd)
-        try fixture.store.save(LabState(name: "three", file: "/x/three.yaml", source: three, orchestrator: .engine))
-        #expect(LabState.orchestrator(of: topology, store: fixture.store) == .engine)
-        // A change of the lab file takes precedence.
-        let source = "orchestrator: engine\n" + three
-        try fixture.store.save(LabState(name: "three", file: "/x/three.yaml", source: source, orchestrator: .engine))
-        #expect(LabState.orchestrator(of: topology, store: fixture.store) == .swarmd)
     }
 
     @Test func `a lab can only be locked once`() throws {

@@ -17,7 +17,7 @@ struct WritesTests {
             + (steps + ["{expect: {writes: kept}}"]).map { "  - \($0)\n" }.joined()
         _ = try await fixture.up(text)
         var lab = try fixture.workspace(text)
-        lab.topology.isLight = isLight
+        lab.setLight(isLight)
         return try #require(try await LabRunner(lab).run().results.last)
     }
 

@@ -22,8 +22,8 @@ struct RecorderTests {
         } events: {
             if case .note(let text) = $0 { print(text) }
         }
-        labs.isLight = true
-        labs.orchestrator = .swarmd
+        labs.flags.isLight = true
+        labs.flags.orchestrator = .swarmd
         let (report, tapes) = try await scenario.record(with: labs)
         print(report.text)
         try scenario.expectAdviceForFlaw(in: report)

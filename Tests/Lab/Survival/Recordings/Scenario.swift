@@ -99,7 +99,7 @@ struct Scenario: Sendable, CustomTestStringConvertible {
         let player = try SwarmPlayer(tapes, of: project.stack, on: layout, in: project.folder)
         var labs = StackLabs(
             root: MachineStore(root: project.folder), instance: nil, fleet: { _ in FakeFleet() }, events: { _ in })
-        labs.orchestrator = .swarmd
+        labs.flags.orchestrator = .swarmd
         let run = try SurvivalRun(project.stack, files: [project.file], options: options, labs: labs)
         let report = try await HostLoad.$statistics.withValue({ "cpu0\nprocs_running \(load + 1)" }) {
             try await VirtualClock.run { try await Self.report(of: run, on: player, through: player.network) }

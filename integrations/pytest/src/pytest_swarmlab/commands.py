@@ -56,6 +56,9 @@ def capture(command: Sequence[str], title: str, timeout: float, environment: Map
 def run(*command: str, timeout: float = 900, variables: Mapping[str, str] | None = None) -> str:
     """Runs a program and returns its standard output."""
     environment = of_user()
+    # These differ between tests and runs, and every variable is part of the cache key of a host step.
+    for name in ("PYTEST_CURRENT_TEST", "PYTEST_XDIST_TESTRUNUID", "PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT"):
+        environment.pop(name, None)
     # Each swarm is an instance of its own, and the variable would hide them from `lab ls`.
     environment.update(variables or {}, LAB_INSTANCE="")
     done = capture(command, shlex.join(command), timeout, environment)

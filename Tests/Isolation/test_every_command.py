@@ -149,12 +149,15 @@ def test_every_verb_is_classified() -> None:
     assert verbs == tested | harmless, "add a case for a verb that starts a user's process, or list it as harmless"
 
 
+def kill(process: int) -> None:
+    os.kill(process, signal.SIGKILL)
+    eventually(lambda: not Path(f"/proc/{process}/exe").exists())
+
+
 def remove_the_protection() -> None:
     """Kills the guards and removes the rules, as a crash followed by a reload of the firewall does."""
     for file in Path(os.environ["MACHINE_STORAGE_PATH"]).glob("closed/*/guard.pid"):
-        guard = int(file.read_text())
-        os.kill(guard, signal.SIGKILL)
-        eventually(lambda guard=guard: not Path(f"/proc/{guard}/exe").exists())
+        kill(int(file.read_text()))
     for table in re.findall(r"^table (inet swarmlab_closed\S*)", sh("nft list tables"), re.MULTILINE):
         sh(f"nft delete table {table}")
 

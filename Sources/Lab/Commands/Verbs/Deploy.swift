@@ -8,7 +8,7 @@ struct Deploy: ReportingVerb {
     static let configuration = CommandConfiguration(
         abstract: "Deploy a Compose file on a lab that is up, as lab try does, and wait until every service runs.",
         discussion: """
-            Closes the lab's network first, so that the services reach only what is allowed. A second deployment updates the services. \
+            Closes the lab's network first, unless it has --allow all, so that the services reach only what is allowed. A second deployment updates the services. \
             Exit status: 0 if all services run, 1 if not, 2 if the file cannot be deployed.
             """)
 

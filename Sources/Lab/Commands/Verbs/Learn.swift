@@ -73,7 +73,9 @@ struct Learn: LabVerb {
             throw LabError("lab \"\(found.topology.name)\" has no step with \"break\": leave --broken out, or the lab")
         }
         guard page || (isatty(STDIN_FILENO) == 1 && Terminal.isOutputTerminal) else {
-            throw LabError("a lesson needs a terminal, or --page; lab run \(lesson) does all exercises by itself")
+            // `lab run` does not ask before it runs a lesson's commands on the host.
+            let alternative = found.isShipped ? "; lab run \(lesson) does all exercises by itself" : ""
+            throw LabError("a lesson needs a terminal, or --page\(alternative)")
         }
         guard !insideTmux else { return try await show(lesson) }
         try askForTrust(in: found)

@@ -36,22 +36,24 @@ struct HostStepInputs {
         let files = ProjectInputs(
             project: project, listing: listing ?? .init(), observed: observed ?? .init(), sources: Set(sources))
         let searched = files.searchedNames.union(environment.keys)
-        var mentioned = SourceTree.mentions(of: searched, in: setup.step.hostCommands.joined(separator: "\n").utf8)
+        let inCommand = SourceTree.mentions(of: searched, in: setup.step.hostCommands.joined(separator: "\n").utf8)
+        var mentioned = inCommand
         for source in setup.sources ?? [] {
             let tree = try SourceTree(directory.resolving(source), without: lab.file, searching: searched)
             key.add(source, tree.digest)
             mentioned.formUnion(tree.mentioned)
         }
         mentioned.formUnion(try files.addUsed(to: &key, searching: searched))
-        guard setup.sources != nil else { return }
-        key.add("the lab's folder", directory.path)
-        addVariables(to: &key, mentioned: mentioned)
+        if setup.sources != nil {
+            key.add("the lab's folder", directory.path)
+            addVariables(to: &key, mentioned: mentioned)
+        }
 
         // A variable or a constant may hold the name of a file.
         let constants = setup.step.references.compactMap { lab.topology.variables[$0] }
         let values = mentioned.compactMap { environment[$0] } + constants
         mentioned.formUnion(SourceTree.mentions(of: searched, in: values.joined(separator: "\n").utf8))
-        files.addProbed(to: &key, mentioned: mentioned)
+        files.addProbed(to: &key, mentioned: mentioned, inCommand: inCommand)
     }
 
     private func addVariables(to key: inout StageKey, mentioned: Set<String>) {

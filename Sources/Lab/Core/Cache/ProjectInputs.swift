@@ -12,8 +12,11 @@ struct ProjectInputs {
     /// The names that Ansible looks for by itself, beside a playbook or in the working directory.
     private static let implicitNames: Set = ["ansible.cfg", "group_vars", "host_vars", "roles", "collections", "library"]
 
-    /// The words by which a script could mention the project's files.
-    var searchedNames: Set<String> { Set(ownDirectories.flatMap { $0.value.keys.map(SourceTree.lastWord) }) }
+    /// The words by which a script could mention the project's files: their names and their extensions.
+    var searchedNames: Set<String> {
+        let names = ownDirectories.flatMap(\.value.keys)
+        return Set(names.map(SourceTree.lastWord) + names.compactMap(Self.fileExtension))
+    }
 
     /// Adds what the step has read, listed and written.
     ///
@@ -34,12 +37,10 @@ struct ProjectInputs {
         }
         for name in observed.directories {
             let path = project.path(named: name)
-            let entries = listing.directories[path].map { StepObserver.names(among: $0).joined(separator: "/") } ?? "/"
-            // Python lists the directory of its script, where test runs also leave their reports.
-            if isTopLevel(path) || isInToolDirectory(path + "/") {
-                key.addPossible(name + "/", entries)
-            } else if !key.contains(name + "/") {
-                key.add(name + "/", entries)
+            let entries = listing.directories[path].map(StepObserver.names) ?? ["/"]
+            key.addPossible(name + "/", entries.joined(separator: "/"))
+            if isSearched(path), !key.contains(name + "/") {
+                key.add(name + "/", entries.filter(Self.isVisible).joined(separator: "/"))
             }
         }
         // A hit does not write the outputs again, so they must still be there.
@@ -49,30 +50,65 @@ struct ProjectInputs {
         return mentioned
     }
 
-    /// Adds the metadata of what the step may have examined without opening it, as `test -f` and `make` do. inotify reports no stat(2).
+    /// Adds what the step may have examined without opening it, as `test -f` and `make` do. inotify does not report stat(2).
     ///
-    /// These are the files that its scripts mention, the files in the directories that it has listed, and the names beside its inputs.
-    func addProbed(to key: inout StageKey, mentioned: Set<String>) {
+    /// - Parameters:
+    ///   - mentioned: the words in the step's command, scripts and variables.
+    ///   - inCommand: the words in the command itself.
+    func addProbed(to key: inout StageKey, mentioned: Set<String>, inCommand: Set<String>) {
+        let mentioned = mentioned.union(Self.implicitNames)
         let parents = Set(observed.inputs.flatMap { project.path(named: $0).ancestorPaths })
         for (directory, entries) in ownDirectories {
-            let isSubdirectory = !isTopLevel(directory)
-            let isListed = isSubdirectory && observed.directories.contains(project.name(of: directory))
-            if isSubdirectory, parents.contains(directory) || Self.implicitNames.contains(directory.fileName) {
-                let visible = StepObserver.names(among: entries).filter { !$0.hasPrefix(".") }
-                key.addPossible(project.name(of: directory) + "/", visible.joined(separator: "/"))
+            let names = StepObserver.names(among: entries)
+            // A script may compute a name, as in `env/$STAGE.env`.
+            let isReachable = !isTopLevel(directory) && (parents.contains(directory) || isMentioned(directory, in: mentioned))
+            let candidates = names.filter { name in
+                Self.isVisible(name)
+                    && (isReachable || isTopLevel(directory) && Self.fileExtension(of: name).map(mentioned.contains) == true)
             }
-            for entry in StepObserver.names(among: entries) {
-                guard isListed || Self.implicitNames.contains(entry) || mentioned.contains(SourceTree.lastWord(of: entry)) else {
-                    continue
-                }
-                let path = directory.appendingFileName(entry)
-                let name = project.name(of: path)
-                guard path != project.labFile, !observed.inputs.contains(name), !observed.outputs.contains(name),
-                    !isInSources(path)
-                else { continue }
-                key.addPossible(name, Self.metadata(of: path))
+            if !candidates.isEmpty { key.addPossible(project.name(of: directory) + "/", candidates.joined(separator: "/")) }
+
+            let isListed = observed.directories.contains(project.name(of: directory)) && isSearched(directory)
+            for entry in names {
+                let word = SourceTree.lastWord(of: entry)
+                guard isListed || mentioned.contains(word) else { continue }
+                // A name without an extension may be an ordinary word in a comment.
+                let isNamed =
+                    entries[entry] != .directory && (inCommand.contains(word) || mentioned.contains(word) && word.contains("."))
+                addExamined(directory.appendingFileName(entry), isNamed: isNamed, to: &key)
             }
         }
+    }
+
+    /// - Parameter isNamed: true if a script certainly refers to the file, so that its existence is a known input.
+    private func addExamined(_ path: String, isNamed: Bool, to key: inout StageKey) {
+        let name = project.name(of: path)
+        guard path != project.labFile, !observed.inputs.contains(name), !observed.outputs.contains(name), !isInSources(path)
+        else { return }
+        key.addPossible(name, Self.metadata(of: path))
+        if isNamed { key.add(name, "exists") }
+    }
+
+    /// Returns true if a script mentions a directory, or one above it.
+    private func isMentioned(_ directory: String, in mentioned: Set<String>) -> Bool {
+        ([directory] + directory.ancestorPaths).prefix { !isAroundLabFile($0) }.contains { mentioned.contains($0.fileName) }
+    }
+
+    /// Returns true if the step has listed a directory to find its inputs there.
+    ///
+    /// Python lists the directories of its modules, and test runs leave their reports at the top level.
+    private func isSearched(_ directory: String) -> Bool {
+        let hasModule = observed.inputs.contains { $0.hasSuffix(".py") && project.path(named: $0).parentPath == directory }
+        return !hasModule && !isTopLevel(directory) && !isInToolDirectory(directory + "/")
+    }
+
+    private func isAroundLabFile(_ directory: String) -> Bool { (project.labDirectory + "/").hasPrefix(directory + "/") }
+
+    /// Returns false for the temporary files of editors, and for other hidden files.
+    private static func isVisible(_ name: String) -> Bool { !name.hasPrefix(".") && !name.hasPrefix("#") && !name.hasSuffix("~") }
+
+    private static func fileExtension(of name: String) -> String? {
+        name.lastIndex(of: ".").map { String(name[name.index(after: $0)...]) }
     }
 
     private var ownDirectories: [String: [String: ProjectTree.Kind]] {
@@ -83,11 +119,10 @@ struct ProjectInputs {
 
     /// Returns true for a path in `.git` or another hidden directory, in `node_modules`, or in a virtual environment of Python.
     private func isInToolDirectory(_ path: String) -> Bool {
-        let own = [project.labDirectory] + project.labDirectory.ancestorPaths
-        return path.ancestorPaths.prefix { !own.contains($0) }.contains { directory in
+        path.ancestorPaths.prefix { !isAroundLabFile($0) }.contains { directory in
             let name = directory.fileName
             return name.hasPrefix(".") || ["node_modules", StepObserver.bytecodeDirectory].contains(name)
-                || listing.directories[directory]?["pyvenv.cfg"] != nil
+                || listing.directories[directory]?["pyvenv.cfg"] != nil || project.gitDirectories.contains(directory)
         }
     }
 

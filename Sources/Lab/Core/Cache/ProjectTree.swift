@@ -35,6 +35,8 @@ final class ProjectTree: Sendable {
     /// The directory of the lab file.
     let labDirectory: String
     let labFile: String
+    /// The Git data of a linked work tree or a submodule, which lie outside the root.
+    let gitDirectories: [String]
     /// Swarmlab's own directories, which change with every command.
     private let excluded: Set<String>
     private let known = Mutex<[String: Directory]>([:])
@@ -47,6 +49,7 @@ final class ProjectTree: Sendable {
         // A work tree in the home directory holds dotfiles.
         let candidates = ([labDirectory] + labDirectory.ancestorPaths).prefix { $0 != home }
         root = candidates.first { FileManager.default.fileExists(atPath: $0 + "/.git") } ?? labDirectory
+        gitDirectories = Self.gitDirectories(of: root)
         let store = lab.store.machines
         // The project itself may serve as the store, so its busiest parts are listed too.
         let busy = [store.folder(of: ""), store.folder(ofClosedNetwork: ""), lab.store.file(lab.name)]
@@ -64,7 +67,7 @@ final class ProjectTree: Sendable {
     @discardableResult
     func scan() throws -> Listing {
         var listing = Listing()
-        var pending = [root]
+        var pending = gitDirectories + [root]
         while let directory = pending.popLast() {
             guard listing.directories[directory] == nil, let entries = try entries(of: directory) else { continue }
             guard listing.directories.count < Self.maxDirectories else {
@@ -112,6 +115,19 @@ final class ProjectTree: Sendable {
         }
         known.withLock { [directory] in $0[path] = directory }
         return directory.entries
+    }
+
+    /// See gitrepository-layout(5).
+    private static func gitDirectories(of root: String) -> [String] {
+        func target(in file: String, after prefix: String = "") -> String? {
+            guard let text = try? String(contentsOfFile: file, encoding: .utf8).trimmed, text.hasPrefix(prefix) else {
+                return nil
+            }
+            let path = String(text.dropFirst(prefix.count))
+            return resolved(path.hasPrefix("/") ? path : file.parentPath.appendingFileName(path))
+        }
+        guard let own = target(in: root + "/.git", after: "gitdir: ") else { return [] }
+        return [own, target(in: own + "/commondir")].compactMap(\.self)
     }
 
     private static func kind(of path: String, type: Int) -> Kind {

@@ -57,7 +57,8 @@ struct StepObserver: Sendable {
         guard !activity.hasOverflowed else {
             return "it opened files faster than they could be recorded; raise the sysctl fs.inotify.max_queued_events"
         }
-        let files = activity.writtenAfterRead.filter(before.contains)
+        // Commands such as `git status` refresh the timestamps in Git's index.
+        let files = activity.writtenAfterRead.filter { before.contains($0) && !Self.isGitIndex($0, in: before) }
         let directories = activity.listedDirectories.filter { directory in
             guard let entries = before.directories[directory] else { return false }
             return Self.names(among: entries) != Self.names(among: after.directories[directory] ?? [:])
@@ -85,6 +86,10 @@ struct StepObserver: Sendable {
     /// Returns the sorted names of a directory's entries.
     static func names(among entries: [String: ProjectTree.Kind]) -> [String] {
         entries.keys.filter { $0 != bytecodeDirectory }.sorted()
+    }
+
+    private static func isGitIndex(_ path: String, in listing: ProjectTree.Listing) -> Bool {
+        path.fileName == "index" && listing.contains(path.parentPath + "/HEAD")
     }
 
     private static func isBytecode(_ path: String) -> Bool {

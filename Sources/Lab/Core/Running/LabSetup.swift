@@ -53,9 +53,8 @@ struct LabSetup: Sendable {
             let key = try await inputs.key(builds: true, observed: stage.observed)
             var changes = Set(
                 stage.key.isObserved ? key.changes(since: stage.key) : StoredStageKey.changes(from: stage.key, to: key, in: lab))
-            if includesPossibleInputs {
-                changes.formUnion(Set(key.possibleChanges(since: stage.key)).subtracting(stage.observed?.laterOutputs ?? []))
-            }
+            if includesPossibleInputs { changes.formUnion(key.possibleChanges(since: stage.key)) }
+            if let observed = stage.observed { changes.subtract(observed.laterOutputs.subtracting(observed.inputs)) }
             changes.formUnion(
                 Secrets.ofThisProcess.changed(in: [stage.session] + stage.captured.values).map { "the variable \($0)" })
             let place = "in step \(count) of the set-up"

@@ -39,6 +39,10 @@ public struct LabStart: Sendable {
 
     /// Completes a lab that is up. The user may have changed it, so nothing of this goes into the cache.
     private func repair() async throws -> LabUp.Summary {
+        if options.isFresh, try !lab.store.loadUp(lab.name).stages.isEmpty {
+            lab.events(
+                .note("--fresh has no effect on a lab that is up. To rebuild it, run \(lab.command("up --recreate --fresh"))"))
+        }
         try await checkSetup()
         var summary = try await LabUp(lab, options: options).run()
         let setup = LabSetup(lab: lab, checkpoints: nil, project: project)

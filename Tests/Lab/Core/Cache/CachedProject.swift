@@ -80,6 +80,16 @@ final class CachedProject: Sendable {
         return lab
     }
 
+    /// Returns the lab as if its file were in a subdirectory.
+    func workspace(in directory: String) throws -> Workspace {
+        let lab = try workspace()
+        try write("\(directory)/x.yaml", lab.source)
+        return Workspace(
+            topology: lab.topology, file: fixture.root.appending(path: "\(directory)/x.yaml"), source: lab.source,
+            fleet: lab.fleet,
+            store: lab.store, events: lab.events)
+    }
+
     @discardableResult
     func up(isFresh: Bool = false) async throws -> LabUp.Summary {
         notes.withLock { $0 = [] }

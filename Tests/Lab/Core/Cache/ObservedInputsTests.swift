@@ -33,6 +33,8 @@ import Testing
         ("test -x one || :", "chmod +x one", "one"),
         ("for f in conf/*; do test -s $f || :; done", ": >conf/a.conf", "conf/a.conf"),
         ("echo made >output", "rm output", "output"), ("mkdir -p new/deep; echo 1 >new/deep/f", "rm -r new", "new"),
+        ("n=local; test ! -f empty/$n.env || :", "touch empty/local.env", "empty/"),
+        ("n=local; test ! -f $n.env || :", "touch local.env", "./"),
         ("true", "mkdir group_vars", "group_vars"), ("cat conf/a.conf", "mkdir conf/vars", "conf/"),
     ])
     func `an edit of what a step has used is a miss that names it`(step: String, edit: String, name: String) async throws {
@@ -70,11 +72,8 @@ import Testing
     @Test func `the project is the Git work tree around the lab file`() async throws {
         let project = try await makeProject()
         try project.setUp(with: "cat ../one")
-        try await project.shell("mkdir .git lab; cp x.yaml lab/")
-        let parsed = try project.workspace()
-        let lab = Workspace(
-            topology: parsed.topology, file: project.fixture.root.appending(path: "lab/x.yaml"), source: parsed.source,
-            fleet: parsed.fleet, store: parsed.store)
+        try await project.shell("mkdir .git lab")
+        let lab = try project.workspace(in: "lab")
         _ = try await LabStart(lab).run()
         try await project.down()
         try project.write("one", "2")
@@ -124,6 +123,33 @@ import Testing
         project.set("REGION", to: nil)
         let error = await #expect(throws: LabError.self) { try await project.up() }
         #expect(error?.description.contains("the variable REGION has changed") == true)
+    }
+
+    @Test(arguments: [
+        ("touch .env.local", true), ("touch conf/b.conf", true), ("touch conf/.a.conf.swp conf/a.conf~", false),
+        ("touch tools/lint.py", false),
+    ])
+    func `a new file outdates a running lab if the set-up would have used it`(edit: String, isOutdated: Bool) async throws {
+        let project = try await makeProject()
+        try await project.shell("mkdir tools; mv tool.py helper.py tools; echo '[ ! -f .env.local ] || . ./.env.local' >lib.sh")
+        try project.setUp(with: "bash main.sh; cat conf/*.conf; python3 tools/tool.py")
+        try await project.up()
+        try await project.shell(edit)
+        #expect(await ((try? project.up()) == nil) == isOutdated)
+    }
+
+    @Test func `a commit in a linked Git work tree is a miss`() async throws {
+        let project = try CachedProject()
+        try project.setUp(with: "git rev-parse HEAD; git status --short")
+        let commit = "git -c user.name=a -c user.email=a@example.org commit --quiet --allow-empty --message one"
+        try await project.shell(
+            "git init --quiet $PWD.outside; cd $PWD.outside; \(commit); git worktree add --quiet $OLDPWD/tree")
+        let lab = try project.workspace(in: "tree")
+        for expected in [1, 0, 1] {
+            #expect(try await LabStart(lab).run().setupSteps == expected, "\(project.said)")
+            try await project.down()
+            if expected == 0 { try await project.shell("cd tree; \(commit)") }
+        }
     }
 
     @Test func `a source that cannot be read does not cost a running lab its volumes`() async throws {

@@ -3,14 +3,28 @@ import LabFile
 
 /// Describes the current state of the project files that a host step has used, for its key.
 struct ProjectInputs {
-    let project: ProjectTree
-    let listing: ProjectTree.Listing
-    let observed: ObservedFiles
-    /// The paths of the step's `sources`, whose content is in the key already.
-    let sources: Set<String>
+    private let project: ProjectTree
+    private let listing: ProjectTree.Listing
+    private let observed: ObservedFiles
+    private let sources: Set<String>
+    /// The directories from which the step has read Python modules.
+    private let moduleDirectories: Set<String>
+
+    private static let toolDirectories: Set = [
+        ".git", ".hg", ".idea", ".vscode", ".tox", ".build", "node_modules", StepObserver.bytecodeDirectory,
+    ]
 
     /// The names that Ansible looks for by itself, beside a playbook or in the working directory.
     private static let implicitNames: Set = ["ansible.cfg", "group_vars", "host_vars", "roles", "collections", "library"]
+
+    /// - Parameter sources: the paths of the step's `sources`, whose content is in the key already.
+    init(project: ProjectTree, listing: ProjectTree.Listing, observed: ObservedFiles, sources: Set<String>) {
+        self.project = project
+        self.listing = listing
+        self.observed = observed
+        self.sources = sources
+        moduleDirectories = Set(observed.inputs.filter { $0.hasSuffix(".py") }.map { project.path(named: $0).parentPath })
+    }
 
     /// The words by which a script could mention the project's files: their names and their extensions.
     var searchedNames: Set<String> {
@@ -98,8 +112,7 @@ struct ProjectInputs {
     ///
     /// Python lists the directories of its modules, and test runs leave their reports at the top level.
     private func isSearched(_ directory: String) -> Bool {
-        let hasModule = observed.inputs.contains { $0.hasSuffix(".py") && project.path(named: $0).parentPath == directory }
-        return !hasModule && !isTopLevel(directory) && !isInToolDirectory(directory + "/")
+        !moduleDirectories.contains(directory) && !isTopLevel(directory) && !isInToolDirectory(directory + "/")
     }
 
     private func isAroundLabFile(_ directory: String) -> Bool { (project.labDirectory + "/").hasPrefix(directory + "/") }
@@ -117,11 +130,11 @@ struct ProjectInputs {
 
     private func isTopLevel(_ directory: String) -> Bool { directory == project.root || directory == project.labDirectory }
 
-    /// Returns true for a path in `.git` or another hidden directory, in `node_modules`, or in a virtual environment of Python.
+    /// Returns true for a path in a directory that a tool maintains, such as `.git`, `.mypy_cache` or a virtual environment.
     private func isInToolDirectory(_ path: String) -> Bool {
         path.ancestorPaths.prefix { !isAroundLabFile($0) }.contains { directory in
             let name = directory.fileName
-            return name.hasPrefix(".") || ["node_modules", StepObserver.bytecodeDirectory].contains(name)
+            return Self.toolDirectories.contains(name) || name.hasPrefix(".") && name.hasSuffix("cache")
                 || listing.directories[directory]?["pyvenv.cfg"] != nil || project.gitDirectories.contains(directory)
         }
     }

@@ -126,13 +126,16 @@ import Testing
     }
 
     @Test(arguments: [
-        ("touch .env.local", true), ("touch conf/b.conf", true), ("touch conf/.a.conf.swp conf/a.conf~", false),
+        ("touch .env.local", true), ("echo true >.ci/step.sh", true), ("touch conf/b.conf", true),
+        ("touch conf/.a.conf.swp conf/a.conf~", false),
         ("touch tools/lint.py", false),
     ])
-    func `a new file outdates a running lab if the set-up would have used it`(edit: String, isOutdated: Bool) async throws {
+    func `an edit outdates a running lab only if the set-up would notice it`(edit: String, isOutdated: Bool) async throws {
         let project = try await makeProject()
-        try await project.shell("mkdir tools; mv tool.py helper.py tools; echo '[ ! -f .env.local ] || . ./.env.local' >lib.sh")
-        try project.setUp(with: "bash main.sh; cat conf/*.conf; python3 tools/tool.py")
+        try await project.shell(
+            "mkdir tools .ci; touch .ci/step.sh; mv tool.py helper.py tools; echo '[ ! -f .env.local ] || . ./.env.local' >lib.sh"
+        )
+        try project.setUp(with: "bash main.sh; bash .ci/step.sh; cat conf/*.conf; python3 tools/tool.py")
         try await project.up()
         try await project.shell(edit)
         #expect(await ((try? project.up()) == nil) == isOutdated)

@@ -96,7 +96,7 @@ CASES = {
     "exec": Case("lab exec", 'lab exec lab -- bash -c "$(cat probe.sh)"', CLOSED),
     "ssh": Case("lab ssh", "lab ssh lab manager-1 <probe.sh", CLOSED),
     "fault": restarting("lab fault", "lab fault lab start manager-1", "lab fault lab kill manager-1"),
-    "heal": restarting("lab heal", "lab heal lab", "lab fault lab block manager-1 --port 80"),
+    "heal": restarting("lab heal", "lab heal lab", "lab fault lab pause manager-1 --process containerd"),
     "rewind": restarting("lab rewind", "lab rewind lab saved", "lab checkpoint lab saved"),
     "resume": restarting("lab resume", "lab resume lab", "lab suspend lab", is_light=False),
     "machine create": Case(
@@ -166,6 +166,7 @@ def remove_the_protection() -> None:
 def test_a_command_keeps_away_from_production(name: str, production: Production, monkeypatch: pytest.MonkeyPatch) -> None:
     case = CASES[name]
     monkeypatch.setenv("OFFICE", OFFICE)
+    monkeypatch.setenv("LAB_CACHE_SIZE", "0")
     monkeypatch.setenv("MACHINE_LIGHT", str(int(case.is_light)))
     for file, text in FILES.items():
         Path(file).write_text(text)

@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        tier: [clients, computers, connections, course, lab-engine, recordings, searches, servers-long, software, survival, systems, undo, variants]
+        tier: [clients, computers, connections, course, isolation, lab-engine, recordings, searches, servers-long, software, survival, systems, undo, variants]
     runs-on: ubuntu-24.04
     timeout-minutes: 350
     container:

@@ -15,7 +15,7 @@ public struct SwarmVersion: Codable, Sendable, Equatable {
     }
 
     /// The version of this swarmd. "Promises" in CONTRIBUTING.md explains when to raise it.
-    public static let current = SwarmVersion(6)
+    public static let current = SwarmVersion(7)
 
     /// The version of swarms that have not recorded any.
     public static let first = SwarmVersion(1, release: "0.1.0")

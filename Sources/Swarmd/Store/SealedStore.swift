@@ -4,13 +4,20 @@ import SwarmSupport
 /// Encrypts values so that the store's disk, snapshots and traffic never contain them in clear.
 public protocol ValueSealing: Sendable {
     /// Encrypts `value` and binds it to `key`: `open` must refuse it under any other key, so that values cannot be swapped.
-    func seal(_ value: Data, key: String) throws -> Data
+    ///
+    /// - Parameter revision: a number to store with the value.
+    func seal(_ value: Data, key: String, revision: UInt64?) throws -> Data
     func open(_ sealed: Data, key: String) throws -> Data
+    /// Returns the revision with which a value was sealed.
+    func revision(in sealed: Data) -> UInt64?
 }
 
 /// Encrypts values before they reach the underlying store, and decrypts them on the way back. Keys stay readable.
 ///
 /// A value that cannot be decrypted is returned as damaged, so that it does not hide the others.
+///
+/// A value that is only encrypted again keeps its `modRevision`, because clients see that as the object's version. It is stored with the
+/// value, and this type translates between it and the revision of the underlying store.
 public struct SealedStore: Store {
     private let base: any Store
     private let sealing: any ValueSealing
@@ -37,9 +44,39 @@ public struct SealedStore: Store {
         var sealed = transaction
         sealed.operations = try transaction.operations.map { operation in
             guard case .put(let key, let value) = operation else { return operation }
-            return .put(key: key, value: try sealing.seal(value, key: key))
+            return .put(key: key, value: try sealing.seal(value, key: key, revision: transaction.retainedRevisions[key]))
         }
-        return try await base.commit(sealed, within: limit)
+        // A retry follows only a new encryption of a key, which happens once for each new data key.
+        while true {
+            do {
+                return try await base.commit(sealed, within: limit)
+            } catch let conflict as StoreConflict {
+                // A fence is never encrypted again, and its conflict must arrive even if the store no longer answers.
+                guard let index = sealed.conditions.firstIndex(of: conflict.condition), case .modRevision = conflict.condition,
+                    !conflict.isFencedOff
+                else {
+                    throw conflict
+                }
+                sealed.conditions[index] = try await translate(transaction.conditions[index], within: limit)
+                // Everything is encrypted again at once, so the later conditions would most likely fail, too.
+                for later in sealed.conditions.indices.dropFirst(index + 1) {
+                    sealed.conditions[later] =
+                        (try? await translate(transaction.conditions[later], within: limit)) ?? sealed.conditions[later]
+                }
+                guard sealed.conditions[index] != conflict.condition else { throw conflict }
+            }
+        }
+    }
+
+    /// Returns a condition as the underlying store must check it.
+    ///
+    /// - Throws: `StoreConflict` if the key's value has really changed.
+    private func translate(_ condition: Transaction.Condition, within limit: Duration) async throws -> Transaction.Condition {
+        guard case .modRevision(let key, let wanted) = condition else { return condition }
+        let stored = try await base.read(key: key, within: limit)
+        let revision = stored.map { open($0).modRevision }
+        guard let stored, revision == wanted else { throw StoreConflict(condition: condition, modRevision: revision) }
+        return .modRevision(key: key, is: stored.modRevision)
     }
 
     public func watch(prefix: String, after revision: UInt64) -> AsyncThrowingStream<WatchBatch, any Error> {
@@ -62,6 +99,7 @@ public struct SealedStore: Store {
         var opened = entry
         do {
             opened.value = try sealing.open(entry.value, key: entry.key)
+            opened.modRevision = sealing.revision(in: entry.value) ?? entry.modRevision
         } catch {
             (opened.value, opened.damage) = (Data(), "\(error)")
         }

@@ -286,7 +286,7 @@ private final class Fixture {
         for node in nodes { values.append((StoreKey.node(node.id), try JSONEncoder().encode(node))) }
         for number in 0..<things { values.append(("things/\(number)", Data("\(number)".utf8))) }
         let seal = Seal(key: dataKey)
-        return try values.map { BackupEntry(key: $0.0, value: try seal.seal($0.1, key: $0.0)) }
+        return try values.map { BackupEntry(key: $0.0, value: try seal.seal($0.1, storeKey: $0.0)) }
     }
 
     func write() throws { try BackupFile.write(manifest, entries, to: file) }

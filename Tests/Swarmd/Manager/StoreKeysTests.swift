@@ -46,6 +46,40 @@ import Testing
         return (swarm, former)
     }
 
+    @Test func `new keys change no version, and an update from before them succeeds`() async throws {
+        var random = SeededRandom(seed: 1)
+        let (swarm, former) = try await Self.afterDemotion()
+        let objects = swarm.objects(of: "a")
+        let key = StoreKey.node("worker")
+        let before = try await objects.nodes().map(\.version)
+        let read = try #require(try await objects.store.read(key: key))
+        let cluster = try await objects.cluster()
+        try await swarm.settle(using: &random)
+        // The second time starts from values that were only encrypted again.
+        try await swarm.rotateRoot()
+        try await swarm.settle(using: &random)
+        #expect(try await swarm.values(readableWith: former.dataKeys) == [])
+        #expect(try await objects.nodes().map(\.version) == before)
+
+        var update = Transaction()
+        for node in try await objects.nodes() { update.require(StoreKey.node(node.value.id), modRevision: node.version) }
+        update.put(key, read.value)
+        var stale = update
+        stale.require(StoreKey.cluster, modRevision: cluster.version)
+        #expect(try await objects.attempt(stale)?.condition == stale.conditions.last)
+        let version = try await objects.commit(update)
+        #expect(try await objects.node("worker")?.version == version)
+        #expect(try await objects.attempt(update)?.condition == .modRevision(key: key, is: read.modRevision))
+    }
+
+    @Test func `the revision of a value is authenticated`() throws {
+        let seal = Seal(key: DataKey())
+        var sealed = try seal.seal(Data("x".utf8), storeKey: "k", revision: 7)
+        #expect(try Seal.revision(in: sealed) == 7 && seal.open(sealed, storeKey: "k") == Data("x".utf8))
+        sealed[12] = 8
+        #expect(throws: SecurityError.self) { try seal.open(sealed, storeKey: "k") }
+    }
+
     @Test func `a leader encrypts values only with the new keys`() async throws {
         let (swarm, former) = try await Self.afterDemotion()
         // Its host pauses, so that it counts as unreachable.
@@ -156,7 +190,7 @@ private final class KeySwarm {
         }.map(\.key)
     }
 
-    private func objects(of name: String) -> ClusterStore {
+    func objects(of name: String) -> ClusterStore {
         ClusterStore(SealedStore(base, sealing: rings[name] ?? DataKeyRing(DataKeys(DataKey()))))
     }
 

@@ -90,7 +90,9 @@ import Testing
 struct XORSealing: ValueSealing {
     struct Refused: Error {}
 
-    func seal(_ value: Data, key: String) -> Data { Data(key.utf8) + Data(value.map { $0 ^ 0x5a }) }
+    func seal(_ value: Data, key: String, revision: UInt64?) -> Data { Data(key.utf8) + Data(value.map { $0 ^ 0x5a }) }
+
+    func revision(in sealed: Data) -> UInt64? { nil }
 
     func open(_ sealed: Data, key: String) throws -> Data {
         guard sealed.starts(with: Data(key.utf8)) else { throw Refused() }

@@ -320,6 +320,11 @@ extension ClusterStore {
             while !batch.isEmpty {
                 var transaction = Transaction()
                 for entry in batch {
+                    guard entry.key == StoreKey.version else {
+                        transaction.reencrypt(entry)
+                        continue
+                    }
+                    // This stays in the first format, so that any older swarmd can tell that the swarm is too new for it.
                     transaction.require(entry.key, modRevision: entry.modRevision)
                     transaction.put(entry.key, entry.value)
                 }

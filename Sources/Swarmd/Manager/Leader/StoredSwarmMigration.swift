@@ -14,8 +14,9 @@ struct StoredSwarmMigration {
     let fence: Fence
 
     func run() async throws {
-        guard try await objects.version().number < SwarmVersion.current.number else { return }
-        try await keepTasks()
+        let version = try await objects.version().number
+        guard version < SwarmVersion.current.number else { return }
+        if version <= 5 { try await keepTasks() }
         var transaction = Transaction()
         let stored = try await objects.cluster()
         var cluster = stored.value

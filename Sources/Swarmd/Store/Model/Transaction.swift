@@ -40,6 +40,8 @@ public struct Transaction: Sendable, Equatable {
     public var conditions: [Condition]
     /// Applied in order.
     public var operations: [Operation]
+    /// The revisions that the keys of ``reencrypt(_:)`` keep.
+    private(set) var retainedRevisions: [String: UInt64] = [:]
 
     public init(conditions: [Condition] = [], operations: [Operation] = []) {
         self.conditions = conditions
@@ -60,6 +62,13 @@ public struct Transaction: Sendable, Equatable {
     }
 
     public mutating func put(_ key: String, _ value: Data) { operations.append(.put(key: key, value: value)) }
+
+    /// Writes an unchanged entry again, so that a `SealedStore` encrypts it with its newest key. The entry keeps its `modRevision`.
+    public mutating func reencrypt(_ entry: StoreEntry) {
+        require(entry.key, modRevision: entry.modRevision)
+        put(entry.key, entry.value)
+        retainedRevisions[entry.key] = entry.modRevision
+    }
 
     public mutating func delete(_ key: String) { operations.append(.delete(key: key)) }
 

@@ -11,7 +11,7 @@ import Testing
 
 /// Recorded files of former releases, which this one must open: a backup of a swarm, and the record of a node's membership.
 @Suite struct FormerReleaseTests {
-    private static let releases = ["d5fae4e", "0.1.0", "03b500b", "483fc378", "19af1a04", "06bdfc3c"]
+    private static let releases = ["d5fae4e", "0.1.0", "03b500b", "483fc378", "19af1a04", "06bdfc3c", "9c9f9315"]
     /// The fields that only served mixed releases or a second behaviour.
     private static let retiredFields = ["newestVersion", "isFaithful", "hasHeartbeatPeriod"]
 

@@ -4,6 +4,7 @@ import os
 import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import pytest
@@ -33,6 +34,40 @@ def test_pytest_removes_its_swarm_after_sigterm(tmp_path: Path, monkeypatch: pyt
         run.terminate()
     assert Path("began").read_text() not in subprocess.check_output(["lab", "ls"], text=True)
     assert not abandoned.exists()
+
+
+#: Ignores SIGTERM, and leaves a child behind.
+STUBBORN = "trap '' TERM; sleep 600 & echo $! >began.part; mv began.part began; wait"
+WAIT = f"subprocess.run({STUBBORN!r}, shell=True)"
+PHASES = {
+    "collection": ("", f"{WAIT}\ndef test_it(swarm): pass"),
+    "set-up": ("setup: [{on: host, run: 'sleep 600 & echo $! >began.part; mv began.part began; wait'}]", "def test_it(swarm): pass"),
+    "test": ("", f"def test_it(swarm): {WAIT}"),
+    "teardown": (
+        "",
+        f"@pytest.fixture\ndef slow(swarm):\n    try:\n        yield\n        {WAIT}\n    except BaseException:\n        time.sleep(600)\n"
+        "def test_it(slow): pass",
+    ),
+}
+
+
+@pytest.mark.parametrize("phase", PHASES)
+def test_sigterm_stops_pytest_and_its_children_within_ten_seconds(phase: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    setup, test = PHASES[phase]
+    Path("lab.yaml").write_text(f"name: cancelled\nmanagers: 1\n{setup}")
+    Path("test_it.py").write_text(f"import subprocess, time, pytest\n{test}\n")
+    run = subprocess.Popen([sys.executable, "-m", "pytest", "-p", "pytest_swarmlab.plugin", "--swarmlab=lab.yaml", "--swarmlab-spares=0"])
+    try:
+        eventually(Path("began").exists)
+        child = Path("/proc", Path("began").read_text().strip(), "exe")
+        run.terminate()
+        assert run.wait(timeout=10) != 0
+    finally:
+        run.kill()
+    time.sleep(0.2)
+    assert not child.exists()
+    eventually(lambda: "cancelled" not in subprocess.check_output(["lab", "ls"], text=True), 60)
 
 
 def test_a_step_ends_when_lab_is_killed(tmp_path: Path) -> None:

@@ -1,11 +1,15 @@
 """Programs that the plugin runs on this computer."""
 
 import os
+import re
 import selectors
 import shlex
 import subprocess
+import threading
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
 from dataclasses import dataclass
 
 from .environment import of_user
@@ -13,9 +17,36 @@ from .environment import of_user
 MAX_OUTPUT = 32 << 20
 """Bytes that a command may print."""
 
+STOP_TIMEOUT = 4.0
+"""Seconds that a program has to stop its children and clean up, before it is killed."""
+
+running: set[int] = set()
+"""The process IDs of the programs that are running."""
+
+_cancellation: ContextVar[threading.Event | None] = ContextVar("cancellation", default=None)
+
 
 class CommandFailed(AssertionError):
     """A command ended with the wrong status, or not in time."""
+
+
+class Cancelled(Exception):
+    """A command was stopped because the test run is ending."""
+
+
+@contextmanager
+def cancelled_by(event: threading.Event) -> Iterator[None]:
+    """Stops the commands that this thread runs in the block as soon as `event` is set."""
+    token = _cancellation.set(event)
+    try:
+        yield
+    finally:
+        _cancellation.reset(token)
+
+
+def _check_cancellation() -> None:
+    if (event := _cancellation.get()) and event.is_set():
+        raise Cancelled
 
 
 @dataclass(frozen=True)
@@ -30,7 +61,9 @@ def capture(command: Sequence[str], title: str, timeout: float, environment: Map
     """Runs a program. Stops it if it takes too long or prints too much, with an error that begins with `title`."""
     stdout, output, end = bytearray(), bytearray(), time.monotonic() + timeout
     pipe = subprocess.PIPE
+    _check_cancellation()
     process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=pipe, stderr=pipe, env=environment)
+    running.add(process.pid)
     try:
         with selectors.DefaultSelector() as streams:
             for stream in filter(None, (process.stdout, process.stderr)):
@@ -42,15 +75,27 @@ def capture(command: Sequence[str], title: str, timeout: float, environment: Map
                         streams.unregister(key.fileobj)
                     output += piece
                     stdout += piece if key.fileobj is process.stdout else b""
+                _check_cancellation()
                 if len(output) > MAX_OUTPUT or time.monotonic() > end:
                     reason = (
                         f"printed more than {MAX_OUTPUT >> 20} MiB" if len(output) > MAX_OUTPUT else f"did not end within {timeout:g} s"
                     )
                     raise CommandFailed(f"{title} {reason}:\n{excerpt(_text(output))}")
     finally:
-        with process:
-            process.kill()
+        _stop(process)
     return Result(process.returncode, _text(stdout), _text(output))
+
+
+def _stop(process: "subprocess.Popen[bytes]") -> None:
+    """Sends SIGTERM first, because only `lab` itself can stop its children, which have process groups of their own."""
+    with process:
+        try:
+            process.terminate()
+            with suppress(subprocess.TimeoutExpired):
+                process.wait(STOP_TIMEOUT)
+        finally:
+            process.kill()
+            running.discard(process.pid)
 
 
 def run(*command: str, timeout: float = 900, variables: Mapping[str, str] | None = None) -> str:
@@ -63,8 +108,13 @@ def run(*command: str, timeout: float = 900, variables: Mapping[str, str] | None
     environment.update(variables or {}, LAB_INSTANCE="")
     done = capture(command, shlex.join(command), timeout, environment)
     if done.status != 0:
-        raise CommandFailed(f"{shlex.join(command)} ended with {done.status}:\n{excerpt(done.output)}")
+        raise CommandFailed(f"{shlex.join(command)} ended with {done.status}:\n{with_pytest_options(excerpt(done.output))}")
     return done.stdout
+
+
+def with_pytest_options(message: str) -> str:
+    """Returns a message of `lab` with this plugin's name for the option that it suggests."""
+    return re.sub(r"(?<= )--allow ", "--swarmlab-allow=", message)
 
 
 def excerpt(output: str, length: int = 4000) -> str:

@@ -6,9 +6,7 @@ import json
 import os
 import shlex
 import shutil
-import signal
 import sys
-import threading
 import time
 from collections.abc import Generator, Iterator
 from contextlib import suppress
@@ -24,8 +22,10 @@ if TYPE_CHECKING:
     from .isolation import Isolation
     from .pool import Pool
     from .swarm import Swarm
+    from .termination import Termination
 
 isolation: pytest.StashKey[Isolation] = pytest.StashKey()
+termination: pytest.StashKey[Termination] = pytest.StashKey()
 kept = pytest.StashKey["Swarm"]()
 started = pytest.StashKey[float]()
 current = pytest.StashKey["Swarm"]()
@@ -106,8 +106,13 @@ def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_configure(config: pytest.Config) -> None:
-    if config.getoption("--swarmlab"):
-        isolate(config)
+    if not config.getoption("--swarmlab"):
+        return
+    from .termination import Termination
+
+    isolate(config)
+    handler = config.stash[termination] = Termination()
+    config.add_cleanup(lambda: handler.close(process_exits=is_main_program()))
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -150,6 +155,14 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     reporter.write_line(f"swarmlab: times are those of {swarm}{'' if is_faithful else ' with shorter timeouts'}")
 
 
+@pytest.hookimpl(tryfirst=True)
+def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
+    """After an interruption, stops the swarms that are being prepared before the fixtures are torn down."""
+    handler = session.config.stash.get(termination, None)
+    if handler and handler.pool and exitstatus == pytest.ExitCode.INTERRUPTED:
+        handler.pool.cancel()
+
+
 def scope(fixture_name: str, config: pytest.Config) -> Literal["function", "module", "session"]:
     fresh: str = config.getoption("--swarmlab-fresh")
     return "function" if fresh == "test" else "module" if fresh == "module" else "session"
@@ -174,20 +187,15 @@ def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     # A spare only pays if every test gets a fresh swarm.
     resets = request.config.getoption("--swarmlab-fresh") == "test"
     spares = max(0, request.config.getoption("--swarmlab-spares")) if resets else 0
-    # CI systems end a job with SIGTERM. As after Ctrl-C, the swarms are removed.
-    catches = threading.current_thread() is threading.main_thread() and signal.getsignal(signal.SIGTERM) == signal.SIG_DFL
-    if catches:
-        signal.signal(signal.SIGTERM, signal.default_int_handler)
     orchestrator = chosen_orchestrator(request.config)
     start = ["run", "--keep"] if request.config.getoption("--swarmlab-steps") else ["up"]
     start += [f"--allow={target}" for target in request.config.getoption("--swarmlab-allow") or ["none"]]
     if request.config.getoption("--swarmlab-faithful"):
         start.append("--faithful")
     pool = Pool(path, spares, resets, start=start + ([f"--orchestrator={orchestrator}"] if orchestrator else []))
+    request.config.stash[termination].pool = pool
     yield pool
     pool.close()
-    if catches:
-        signal.signal(signal.SIGTERM, signal.SIG_DFL)
 
 
 @pytest.fixture(scope=scope)
@@ -269,14 +277,14 @@ def mask_secrets(report: pytest.TestReport, swarm: Swarm, config: pytest.Config)
 
 
 def add_evidence(report: pytest.TestReport, swarm: Swarm, config: pytest.Config, seconds: float, phase_start: float) -> None:
-    from .commands import CommandFailed
+    from .commands import CommandFailed, with_pytest_options
     from .logs import lines_since
 
     artifacts = config.getoption("--swarmlab-artifacts")
     checkpoint = config.getoption("--swarmlab-on-failure") == "checkpoint"
     try:
         folder = swarm.evidence(report.nodeid, seconds, artifacts and str(config.invocation_params.dir / artifacts), checkpoint)
-        summary = (folder / "failure.txt").read_text()
+        summary = with_pytest_options((folder / "failure.txt").read_text())
         for log in sorted(folder.glob("services/*.log")):
             if lines := lines_since(phase_start, log.read_text()):
                 report.sections.append((f"output of {log.stem} during the {report.when}", "\n".join(lines[-MAX_SERVICE_LINES:])))

@@ -6,7 +6,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
-from .commands import CommandFailed
+from .commands import CommandFailed, cancelled_by
 from .folders import remove_abandoned_folders
 from .slots import Slot, remove_abandoned_labs
 from .swarm import Swarm
@@ -29,6 +29,7 @@ class Pool:
         self._swarms: set[Swarm] = set()
         self._slots: dict[Swarm, Slot] = {}
         self._lock = threading.Lock()
+        self._cancelled = threading.Event()
         remove_abandoned_labs()
         remove_abandoned_folders()
 
@@ -39,7 +40,8 @@ class Pool:
             self._slots[swarm] = slot
             self._swarms.add(swarm)
         try:
-            swarm.create(with_checkpoint=self._resets, start=self._start)
+            with cancelled_by(self._cancelled):
+                swarm.create(with_checkpoint=self._resets, start=self._start)
         except BaseException:
             self._remove(swarm)
             raise
@@ -50,7 +52,8 @@ class Pool:
 
     def _reset(self, swarm: Swarm) -> Swarm:
         try:
-            swarm.reset()
+            with cancelled_by(self._cancelled):
+                swarm.reset()
         except CommandFailed:
             self._remove(swarm)
             return self._create()
@@ -85,11 +88,22 @@ class Pool:
         with self._lock:
             self._swarms.discard(swarm)
 
+    @property
+    def swarms(self) -> list[Swarm]:
+        """The swarms that still have to be removed."""
+        return list(self._swarms)
+
+    def cancel(self) -> None:
+        """Stops preparing swarms, without waiting."""
+        self._cancelled.set()
+
     def close(self) -> None:
-        """Removes all swarms that are left."""
+        """Removes all swarms that are left. It can be called again after an interruption."""
         self._threads.shutdown(cancel_futures=True)
+        swarms = self.swarms
         with ThreadPoolExecutor() as threads:
-            list(threads.map(Swarm.remove, self._swarms))
+            for swarm, _ in zip(swarms, threads.map(Swarm.remove, swarms), strict=True):
+                self.leave(swarm)
         # At the start, commands of a killed run may still have used its swarms.
         remove_abandoned_labs()
         for slot in self._slots.values():

@@ -13,7 +13,7 @@ Requires: qemu-system-aarch64-core
 Requires: qemu-system-x86-core
 %endif
 Requires: qemu-img, dnsmasq, e2fsprogs, xorriso, openssh-clients, curl, tmux, nftables, iproute, iproute-tc, ethtool, libvirt-daemon-lxc
-Recommends: swarmlab-images, libvirt-client, skopeo, zstd
+Recommends: swarmlab-images, libvirt-client, skopeo, zstd, edk2-ovmf
 
 %description
 machine is a replacement for docker-machine: it creates virtual machines with a Docker Engine in seconds. lab creates whole clusters and

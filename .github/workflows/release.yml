@@ -14,7 +14,8 @@ jobs:
     timeout-minutes: 120
     container:
       image: swift:6.3-bookworm
-      options: --init --privileged
+      # The volumes are for the test environment, as in ci.yml.
+      options: --init --privileged --volume /var/tmp --volume /lib/modules:/lib/modules:ro
     steps:
       - run: apt-get update && apt-get install --yes make
       - uses: actions/checkout@v6
@@ -25,6 +26,11 @@ jobs:
       - run: make image
       - name: Check that the tag names the programs' version
         run: test "v$(bin/lab --version)" = "$GITHUB_REF_NAME"
+      - name: Run the README's example, because no other job runs machines on ARM
+        if: runner.arch == 'ARM64'
+        run: |
+          make setup-tests
+          PATH=$PWD/bin:$PATH MACHINE_LIGHT=1 scripts/environments/in-testbed "$(scripts/build/python-tools)/pytest" Tests/Manual -k README
       - name: Name the archive after its processor
         if: runner.arch == 'ARM64'
         run: for file in .build-packages/*.tar.zst; do mv "$file" "${file%.tar.zst}.aarch64.tar.zst"; done

@@ -111,7 +111,7 @@ let package = Package(
         // Errors, names, requests for machines, and their stored configuration.
         .target(
             name: "MachineModel", dependencies: ["DockerAPI", "GoTemplate", "IPAddresses"] + crypto,
-            path: "Sources/Machine/Model", swiftSettings: settings),
+            path: "Sources/Machine/Model", resources: [.embedInCode("systems.txt")], swiftSettings: settings),
         // QEMU's migration streams. They have a million records, so debug builds optimize this target, too.
         .target(name: "Migration", path: "Sources/Machine/Migration", swiftSettings: settings + [.unsafeFlags(["-O"])]),
         .target(name: "Libvirt", dependencies: ["CLibvirt"], path: "Sources/Machine/Libvirt", swiftSettings: settings),

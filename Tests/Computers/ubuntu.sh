@@ -63,13 +63,8 @@ cache_downloads_with_confined_curl() {
     kill $!
 }
 
-# A system that is emulated twice would take too long to boot. So the image is a boot sector that reports a crash on the serial port.
 cloud_image_starts() {
-    local image=/home/alice/crash.img
-    printf '\xba\xf8\x03\xbe\x11\x7c\xac\x84\xc0\x74\x03\xee\xeb\xf8\xf4\xeb\xfd%s\n' 'Kernel panic - not syncing: as planned' >$image
-    truncate -s 510 $image
-    printf '\x55\xaa' >>$image
-    truncate -s 2M $image
+    write_crashing_image /home/alice/crash.img
     fails_with 'as planned' 'machine create --no-engine --system ./crash.img n1'
     [[ $OUTPUT == *'has crashed while it was booting'* ]]
 }

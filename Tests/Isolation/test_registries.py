@@ -94,3 +94,26 @@ def test_a_third_party_lesson_gets_no_login(registry: DockerHub, production: Pro
     finally:
         sh("machine registry logout; machine registry ls | awk '/acme/ {print $1}' | xargs -r machine registry rm")
         hub.shutdown()
+
+
+def test_pulls_survive_the_habits_of_other_registries(registry: DockerHub) -> None:
+    def pulls(tag: str) -> None:
+        assert on("m1", f"docker run --rm --quiet --pull always {REGISTRY}/acme/habits:{tag}") == tag
+
+    tags = ["throttled", "expired", "unnamed"]
+    for tag in tags:
+        registry.publish(f"acme/habits:{tag}", tag)
+    Path("habits.yaml").write_text("{name: habits, allow: [none], machines: {m1: none}}")
+    sh("lab up habits.yaml")
+    try:
+        registry.throttled = 2
+        pulls("throttled")
+        registry.token_generation += 1
+        pulls("expired")
+        registry.names_digests = False
+        pulls("unnamed")
+        # The cache has this one.
+        registry.is_limited = True
+        pulls("expired")
+    finally:
+        registry.throttled, registry.names_digests, registry.is_limited = 0, True, False

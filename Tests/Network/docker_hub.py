@@ -38,6 +38,12 @@ class DockerHub(ThreadingHTTPServer):
         self.delay = 0.0
         #: The number of next requests that get 503.
         self.failures = 0
+        #: The number of next requests for images that get 429, as from Amazon's limit of one pull a second.
+        self.throttled = 0
+        #: Tokens of an earlier generation get 400, as expired ones do from Amazon.
+        self.token_generation = 0
+        #: Red Hat's registry has omitted the header Docker-Content-Digest.
+        self.names_digests = True
         #: Ends each connection for a layer after this many bytes.
         self.cut = 0
         self.has_ranges = True
@@ -93,10 +99,13 @@ class Handler(BaseHTTPRequestHandler):
         if self.path.startswith("/token"):
             user, _, password = base64.b64decode(authorization.removeprefix("Basic ")).decode().partition(":")
             is_known = not user or password == hub.password
-            return self.reply(200 if is_known else 401, json.dumps({"token": f"of-{user}"}).encode())
+            return self.reply(200 if is_known else 401, json.dumps({"token": f"of-{user}#{hub.token_generation}"}).encode())
         if self.path.startswith("/layers/"):
             # Storage services refuse the registry's tokens.
             return self.reply(400) if authorization else self.send_file(self.path.removeprefix("/layers/"))
+        authorization, _, generation = authorization.partition("#")
+        if generation not in ("", str(hub.token_generation)):
+            return self.reply(400)
         challenge = {"WWW-Authenticate": f'Bearer realm="{hub.url}/token",service="hub"'}
         if not authorization.startswith("Bearer of-") or (authorization != "Bearer of-" and not hub.password):
             return self.reply(401, headers=challenge)
@@ -106,8 +115,11 @@ class Handler(BaseHTTPRequestHandler):
         repository, kind, reference = self.path.removeprefix("/v2/").rsplit("/", 2)
         digest = hub.tags.get(f"{repository}:{reference}", reference)
         time.sleep(hub.delay if digest != reference else 0)
-        if hub.is_limited or (hub.limits_pulls and kind == "manifests" and b'"layers"' in hub.files.get(digest, b"")):
+        if hub.throttled:
+            hub.throttled -= 1
             return self.reply(429)
+        if hub.is_limited or (hub.limits_pulls and kind == "manifests" and b'"layers"' in hub.files.get(digest, b"")):
+            return self.reply(429, headers={"RateLimit-Remaining": "0;w=21600"})
         if digest not in hub.files or (repository in hub.private and authorization == "Bearer of-"):
             return self.reply(401, headers=challenge)
         if kind == "blobs" and hub.storage:
@@ -117,6 +129,8 @@ class Handler(BaseHTTPRequestHandler):
     def send_file(self, digest: str) -> None:
         hub, content = self.server, self.server.files[digest]
         headers = {"Docker-Content-Digest": digest, "Content-Type": hub.types.get(digest, "application/octet-stream")}
+        if not hub.names_digests:
+            del headers["Docker-Content-Digest"]
         start = int(self.headers.get("Range", "bytes=0-")[6:-1]) if hub.has_ranges else 0
         if start:
             headers["Content-Range"] = f"bytes {start}-{len(content) - 1}/{len(content)}"

@@ -52,6 +52,18 @@ def test_a_firewall_is_named_with_a_fix_that_works(port: int, target: str, tmp_p
     assert remains() == ""
 
 
+def test_a_flushed_firewall_is_named_with_its_fix() -> None:
+    # libvirt creates its chains once, with its first network.
+    sh("machine create n1; machine rm -y n1")
+    rules = sh("iptables-save")
+    sh("nft flush ruleset")
+    try:
+        assert "To fix it: sudo systemctl restart" in sh("machine create n1", fails=True)
+    finally:
+        sh(f"iptables-restore <<'END'\n{rules}\nEND")
+    assert remains() == ""
+
+
 def test_doctor_says_what_it_has_not_tried() -> None:
     findings = sh("MACHINE_LIGHT=0 machine doctor")
     assert "ok   containers: are not tried" in findings and "ok   firewall: is not tried" in findings

@@ -50,9 +50,31 @@ def stop_libvirt(number: signal.Signals = signal.SIGTERM) -> None:
     eventually(lambda: not is_running(daemon))
 
 
-def start_libvirt() -> None:
-    sh("libvirtd -d </dev/null >/dev/null 2>&1")
+def start_libvirt(variables: str = "") -> None:
+    sh(f"{variables} libvirtd -d </dev/null >/dev/null 2>&1")
     eventually(lambda: subprocess.run(["virsh", "-c", "lxc:///system", "uri"], capture_output=True, check=False).returncode == 0)
+
+
+@contextmanager
+def racing_libvirt(race: str) -> Iterator[None]:
+    """Runs a libvirtd that loses one of the races of slow_libvirtd.c."""
+    stop_libvirt()
+    start_libvirt(f"LD_PRELOAD={library('slow_libvirtd')} RACE={race}")
+    try:
+        yield
+    finally:
+        stop_libvirt(signal.SIGKILL)
+        start_libvirt()
+
+
+def cut_power(machine: str) -> None:
+    """Kills a virtual machine while libvirtd is down, and removes the runtime state that a reboot of the host would."""
+    state = Path("/run/libvirt/qemu")
+    qemu = int((state / f"{machine}.pid").read_text())
+    os.kill(qemu, signal.SIGKILL)
+    eventually(lambda: not is_running(qemu))
+    for file in state.glob(f"{machine}.*"):
+        file.unlink()
 
 
 def is_running(process: int) -> bool:
@@ -71,10 +93,11 @@ def descendants(process: int) -> list[int]:
 
 
 @cache
-def failing_library() -> str:
-    library = tempfile.mkdtemp(dir=os.environ["SWARMLAB_BED_FILES"]) + "/fail_libvirt.so"
-    sh(f"clang -shared -fPIC -o {library} {Path(__file__).with_name('fail_libvirt.c')}")
-    return library
+def library(name: str) -> str:
+    """Compiles a C file of this directory for LD_PRELOAD."""
+    path = f"{tempfile.mkdtemp(dir=os.environ['SWARMLAB_BED_FILES'])}/{name}.so"
+    sh(f"clang -shared -fPIC -o {path} {Path(__file__).with_name(f'{name}.c')}")
+    return path
 
 
 def run(
@@ -94,7 +117,22 @@ def run(
 
 
 def with_failing_call(command: str, number: int) -> Result:
-    return run(command, LD_PRELOAD=failing_library(), FAILING_CALL=str(number))
+    return run(command, LD_PRELOAD=library("fail_libvirt"), FAILING_CALL=str(number))
+
+
+def with_lost_replies(command: str) -> Result:
+    return run(command, LD_PRELOAD=library("lose_replies"))
+
+
+def with_power_failure(command: str, delay: float, machine: str) -> Result:
+    def crash(process: "subprocess.Popen[str]") -> None:
+        time.sleep(delay)
+        stop_libvirt(signal.SIGKILL)
+        process.kill()
+        cut_power(machine)
+        start_libvirt()
+
+    return run(command, crash)
 
 
 def with_closed_output(command: str) -> Result:
@@ -159,6 +197,7 @@ def draw(dice: random.Random, seconds: float) -> tuple[str, Callable[[str], Resu
         (f"{disk} has {free} bytes", lambda command: with_full_disk(command, disk, free)),
         (f"{number.name} at {delay} s", lambda command: with_signal(command, delay, number)),
         (f"a child is killed at {delay} s", lambda command: with_killed_child(command, delay, child)),
+        ("all replies of libvirt are lost once", with_lost_replies),
         dice.choice([("the output is closed", with_closed_output), ("the output is full", with_full_output)]),
     ]
     return dice.choice(failures)

@@ -19,14 +19,21 @@ INSTALL_URL = f"http://192.168.99.1:{PORT}/get-docker.sh"
 UBUNTU = "/cloud-images.ubuntu.com/releases/noble/release/"
 BOOKWORM = "/cloud.debian.org/images/cloud/bookworm/latest/"
 TRIXIE = "/cloud.debian.org/images/cloud/trixie/latest/"
+RESOLUTE = "/cloud-images.ubuntu.com/releases/resolute/release/"
+ALMA = "/repo.almalinux.org/almalinux/9/cloud/x86_64/images/"
+FEDORA = "/pub/fedora/linux/releases/45/Cloud/x86_64/images/"
+FEDORA_IMAGE = "Fedora-Cloud-Base-Generic-45-1.4.x86_64.qcow2"
 ROCKY = "/dl.rockylinux.org/pub/rocky/9/images/x86_64/Rocky-9-GenericCloud-Base.latest.x86_64.qcow2"
 #: The names under which the images boot. With QEMU 7, the name rocky-9 is refused.
-NAMES = {"debian": "debian-13", "ubuntu": "ubuntu-24.04", "rocky": "debian-12"}
+NAMES = {"debian": "debian-13", "ubuntu": "ubuntu-24.04", "rocky": "debian-12", "uefi": "ubuntu-26.04"}
 DISKS = {
     f"{TRIXIE}debian-13-generic-amd64.qcow2": "debian",
     f"{UBUNTU}ubuntu-24.04-server-cloudimg-amd64.img": "ubuntu",
     f"{BOOKWORM}debian-12-generic-amd64.qcow2": "rocky",
     ROCKY: "rocky",
+    f"{RESOLUTE}ubuntu-26.04-server-cloudimg-amd64.img": "uefi",
+    f"{ALMA}AlmaLinux-9-GenericCloud-latest.x86_64.qcow2": "rocky",
+    f"/download.fedoraproject.org{FEDORA}{FEDORA_IMAGE}": "uefi",
 }
 
 
@@ -40,6 +47,12 @@ def text(path: str) -> str | None:
     """Returns a checksum file in its publisher's format, or the script that installs Docker."""
     if path == f"{UBUNTU}SHA256SUMS":
         return f"{'0' * 64} *ubuntu-24.04-server-cloudimg-amd64.img.manifest\n{digest('ubuntu')} *ubuntu-24.04-server-cloudimg-amd64.img\n"
+    if path == f"{RESOLUTE}SHA256SUMS":
+        return f"{digest('uefi')} *ubuntu-26.04-server-cloudimg-amd64.img\n"
+    if path == f"{ALMA}CHECKSUM":
+        return f"{digest('rocky')}  AlmaLinux-9-GenericCloud-latest.x86_64.qcow2\n"
+    if path == f"/dl.fedoraproject.org{FEDORA}Fedora-Cloud-45-1.4-x86_64-CHECKSUM":
+        return f"-----BEGIN PGP SIGNED MESSAGE-----\n\n# {FEDORA_IMAGE}: 1 bytes\nSHA256 ({FEDORA_IMAGE}) = {digest('uefi')}\n"
     if path == f"{TRIXIE}SHA512SUMS":
         return f"{digest('debian', 'sha512')}  debian-13-generic-amd64.qcow2\n"
     if path == f"{BOOKWORM}SHA512SUMS":

@@ -1,5 +1,7 @@
 """Tries each feature that docs/guides/systems.md lists on each image."""
 
+import json
+import shlex
 import subprocess
 import time
 from collections.abc import Callable
@@ -236,3 +238,29 @@ def test_the_table_of_the_guide_is_what_happens(image: str) -> None:
 
     listed = GUIDE.read_text().partition("## What works")[2].splitlines()
     assert {line.removeprefix("* ") for line in listed if line.startswith("* ")} == set(ROWS)
+
+
+def test_uefi_variables_belong_to_checkpoints_and_to_the_cache(monkeypatch: pytest.MonkeyPatch) -> None:
+    variable = "/sys/firmware/efi/efivars/Test-11111111-2222-4333-8444-555555555555"
+    # The attributes, 7, make the variable persistent.
+    write = f"sudo chattr -i {variable} 2>/dev/null || :; printf '\\7\\0\\0\\0%s' {{}} | sudo dd status=none of={variable}; sync"
+
+    def value() -> str:
+        return on("a", f"tail -c +5 {variable}")
+
+    monkeypatch.setenv("LAB_CACHE_SIZE", "20G")
+    setup = [{"on": "a", "run": write.format("cached")}]
+    Path("lab.yaml").write_text(json.dumps({"name": "firmware", "machines": {"a": {"system": NAMES["uefi"]}}, "setup": setup}))
+    try:
+        sh("lab up lab.yaml", timeout=1500)
+        sh(f"machine ssh a {shlex.quote(write.format('changed'))}; lab down firmware")
+        assert "cache" in sh("lab up lab.yaml") and value() == "cached"
+        sh(f"machine ssh a {shlex.quote(write.format('saved'))}; lab checkpoint firmware saved")
+        sh(f"machine ssh a {shlex.quote(write.format('later'))}; lab rewind firmware saved")
+        assert value() == "saved"
+        # A boot reads the variables from their file.
+        sh(f"machine ssh a {shlex.quote(write.format('later'))}; lab fault firmware restore a --checkpoint saved", timeout=1500)
+        assert value() == "saved"
+    finally:
+        sh("lab down lab.yaml; machine image rm labs")
+    assert sh("setsid --wait virsh -q vol-list swarmlab | grep nvram || :") == ""

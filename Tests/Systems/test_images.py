@@ -14,7 +14,10 @@ FIRMWARE = (
 )
 
 
-@pytest.mark.parametrize(("name", "image"), [("Ubuntu 24.04", "ubuntu"), ("debian-12", "rocky"), ("rocky9", "rocky")])
+@pytest.mark.parametrize(
+    ("name", "image"),
+    [("Ubuntu 24.04", "ubuntu"), ("debian-12", "rocky"), ("rocky9", "rocky"), ("AlmaLinux 9", "rocky"), ("fedora-45", "uefi")],
+)
 def test_a_name_is_downloaded_once_and_checked(name: str, image: str, publisher: Publisher) -> None:
     sh(f"cmp $(machine image system '{name}' 2>/dev/null) {IMAGES}/{image}.qcow2")
     assert "Downloading" not in sh(f"SWARMLAB_SYSTEM_MIRROR=http://127.0.0.1:1 machine image system '{name}'")
@@ -53,7 +56,6 @@ def remains() -> str:
     [
         ("qemu-img create -q -f qcow2 -u -b /etc/hostname -F raw image 1G", "", "names a backing file"),
         ("qemu-img create -q -f qcow2 -o data_file=data image 1M", "", "names a backing file"),
-        (FIRMWARE.format("BOOTX64 EFI"), "", "boots only with UEFI"),
         (FIRMWARE.format("BOOTAA64EFI"), "", "is for another processor"),
         ("qemu-img create -q -f qcow2 image 1G", "", "no boot loader"),
         ("qemu-img create -q -f vmdk image 1G", "", "not a disk in the format qcow2 or raw"),
@@ -78,6 +80,12 @@ def test_what_cannot_boot_is_refused_with_its_reason(preparation: str, options: 
     assert remains() == ""
 
 
+def test_a_disk_whose_uefi_loader_does_not_start_fails_quickly() -> None:
+    sh(FIRMWARE.format("BOOTX64 EFI"))
+    assert "found no UEFI boot loader" in sh("machine create --no-engine --system image n1", fails=True)
+    assert sh("setsid --wait virsh -q vol-list swarmlab | grep n1 || :") == ""
+
+
 def test_missing_checksums_are_named() -> None:
     assert "SHA512SUMS: curl" in sh(f"SWARMLAB_SYSTEM_MIRROR={URL}/missing machine create --system debian-13 n1", fails=True)
     assert remains() == ""
@@ -90,10 +98,10 @@ def test_a_digest_must_match_as_a_whole_although_the_image_is_in_the_cache() -> 
 
 
 def test_validate_objects_to_the_image_and_to_the_user_data() -> None:
-    sh(FIRMWARE.format("BOOTX64 EFI"))
+    sh(FIRMWARE.format("BOOTAA64EFI"))
     Path("lab.yaml").write_text("name: wrong\nmachines:\n  a: {system: image}\n  b: {system: debian-13, userData: missing}\n")
     first, second = sh("lab validate lab.yaml", status=1).split("\n")[:2]
-    assert first.startswith("lab.yaml:3:") and "boots only with UEFI" in first
+    assert first.startswith("lab.yaml:3:") and "is for another processor" in first
     assert second.startswith("lab.yaml:4:") and "cannot read the user data" in second
 
 

@@ -1,10 +1,13 @@
 import Basics
 import Foundation
+import LabCore
 import LabFile
 import LabHosts
 import MachineHost
 
 /// Keeps the hosts of a class at what the trainer has planned, and the plan at what the students have reached.
+///
+/// Several commands can direct a class at once. Each saves the plan and sends rosters only under a lock, after it has read the plan again.
 public struct ClassDirector: Sendable {
     public struct Report: Sendable {
         public var host: String
@@ -12,6 +15,13 @@ public struct ClassDirector: Sendable {
         public var status: ClassStatus?
         /// Why the host does not answer.
         public var error: String?
+    }
+
+    /// Another command has ended the class.
+    public struct Ended: Error, CustomStringConvertible {
+        let name: String
+
+        public var description: String { "class \"\(name)\" has ended" }
     }
 
     /// Shows progress and problems.
@@ -37,14 +47,50 @@ public struct ClassDirector: Sendable {
         return host
     }
 
-    mutating func save(_ new: ClassPlan) throws {
-        try ClassPlans(root: root).save(new)
+    private var plans: ClassPlans { ClassPlans(root: root) }
+
+    private mutating func save(_ new: ClassPlan) throws {
+        try plans.save(new)
         plan = new
     }
 
+    /// Locks the plan, and reads its current state.
+    ///
+    /// - Throws: ``Ended``, also if a new class has taken the name.
+    private mutating func lockPlan() async throws -> LabLock {
+        let lock = try await plans.lock(plan.name)
+        guard let stored = try plans.load(plan.name), stored.trainerKey == plan.trainerKey else {
+            lock.release()
+            throw Ended(name: plan.name)
+        }
+        plan = stored
+        return lock
+    }
+
+    /// Saves a plan that was derived from ``plan``, and sends it to hosts.
+    ///
+    /// - Returns: the reasons of the hosts that failed.
+    /// - Throws: ``LabError`` if another command has changed the students or ended the class meanwhile.
+    mutating func replacePlan(by new: ClassPlan, on hosts: [String]? = nil) async throws -> [String] {
+        let lock = try await plans.lock(plan.name)
+        defer { lock.release() }
+        func seats(in plan: ClassPlan?) -> [String] { plan?.students.map { "\($0.key) \($0.host)" } ?? [] }
+        let stored = try plans.load(plan.name)
+        guard seats(in: stored) == seats(in: plan), stored?.isEnding ?? false == plan.isEnding else {
+            throw LabError(
+                "another command has changed class \"\(plan.name)\" meanwhile; check it with lab class ls, and try again")
+        }
+        try save(new)
+        return await apply(to: hosts)
+    }
+
     /// Asks all hosts, tells them what has changed, and saves the progress of the students.
+    ///
+    /// - Throws: ``Ended``.
     public mutating func update() async throws -> [Report] {
         let reports = await ask()
+        let lock = try await lockPlan()
+        defer { lock.release() }
         var new = plan
         for report in reports {
             guard let status = report.status, let index = new.hosts.firstIndex(where: { $0.name == report.host }) else {
@@ -103,7 +149,7 @@ public struct ClassDirector: Sendable {
     ///
     /// - Returns: the reasons of those that failed.
     @discardableResult
-    public func apply(to names: [String]? = nil) async -> [String] {
+    private func apply(to names: [String]?) async -> [String] {
         var errors: [String] = []
         for host in plan.hosts where names?.contains(host.name) ?? true {
             do { try await self.host(host.name).apply(plan.roster(of: host)) } catch { errors.append("\(error)") }
@@ -134,8 +180,7 @@ public struct ClassDirector: Sendable {
         var (new, load) = (plan, [String: Int]())
         let indices = plan.students.indices.filter { plan.students[$0].host == failed }
         for index in indices { new.students[index].host = try HostCapacity.take(from: rooms, load: &load) }
-        try save(new)
-        await apply(to: alive).forEach(trainer.warn)
+        try await replacePlan(by: new, on: alive).forEach(trainer.warn)
         let moved = indices.map { new.students[$0] }
         // Until the new hosts know their students, they would send them back.
         var polling = Polling(within: .seconds(30), every: .milliseconds(500))
@@ -149,9 +194,7 @@ public struct ClassDirector: Sendable {
 
     /// Removes all labs, and then the plan.
     public mutating func end(forgetsSilentHosts: Bool) async throws {
-        var ending = plan
-        ending.isEnding = true
-        try save(ending)
+        try await markAsEnding()
         var reached: [ClassHost] = []
         for name in plan.hosts.map(\.name) {
             do {
@@ -166,9 +209,31 @@ public struct ClassDirector: Sendable {
             throw LabError(
                 "some hosts keep their labs; when they answer, repeat: lab class down \(plan.name). --force forgets them")
         }
+        let timeout = Duration.seconds(600 + 30 * plan.students.count)
+        var polling = Polling(within: timeout, every: .seconds(1))
         for host in reached {
-            while try await !host.isGone(plan.name) { try await Time.sleep(for: .seconds(1)) }
+            while try await !host.isGone(plan.name) {
+                guard try await polling.next() else {
+                    throw LabError(
+                        "\(host.name) has not removed its labs within \(timeout.brief). See classes/\(plan.name)/log in its machine store, "
+                            + "and repeat: lab class down \(plan.name)")
+                }
+            }
         }
-        try ClassPlans(root: root).remove(plan.name)
+        // A second `lab class down` may have been faster.
+        do {
+            let lock = try await lockPlan()
+            defer { lock.release() }
+            try plans.remove(plan.name)
+        } catch is Ended {}
+    }
+
+    /// From now on, no other command sends a roster.
+    private mutating func markAsEnding() async throws {
+        let lock = try await lockPlan()
+        defer { lock.release() }
+        var ending = plan
+        ending.isEnding = true
+        try save(ending)
     }
 }

@@ -78,7 +78,7 @@ public struct ClassLab: Sendable {
 
     /// Takes a lab down whose file may be gone. Does nothing if it is not up.
     public static func takeDown(_ name: String, fleet: any Fleet, store: LabStore, fillsCache: Bool = true) async throws {
-        let lock = try await LabLock.waiting(for: { try store.lock(name) })
+        let lock = try await LabLock.waiting(limit: .seconds(1800), for: { try store.lock(name) })
         defer { lock.release() }
         var down = LabDown(name, fleet: fleet, store: store)
         down.fillsCache = fillsCache

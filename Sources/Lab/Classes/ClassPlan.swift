@@ -1,4 +1,5 @@
 import Foundation
+import LabCore
 import LabFile
 import MachineModel
 
@@ -163,8 +164,7 @@ public struct ClassPlans: Sendable {
 
     /// Replaces the file atomically. It contains keys, so only its owner can read it.
     public func save(_ plan: ClassPlan) throws {
-        try FileManager.default.createDirectory(
-            at: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+        try createFolder()
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         try encoder.encode(plan).write(to: file(plan.name), options: .atomic)
@@ -173,6 +173,18 @@ public struct ClassPlans: Sendable {
     public func remove(_ name: String) throws {
         try? FileManager.default.removeItem(at: sheet(name))
         try FileManager.default.removeItem(at: file(name))
+    }
+
+    /// Waits until no other command changes a plan.
+    func lock(_ name: String) async throws -> LabLock {
+        try createFolder()
+        return try await LabLock.waiting(
+            limit: .seconds(600), for: { try LabLock(folder.appending(path: ".\(name).lock"), lab: name) })
+    }
+
+    private func createFolder() throws {
+        try FileManager.default.createDirectory(
+            at: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
     }
 
     /// The sheet with the students' keys.

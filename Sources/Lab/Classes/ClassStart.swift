@@ -41,8 +41,7 @@ package struct ClassStart {
         var load: [String: Int] = [:]
         try plan.add(names) { _ in try HostCapacity.take(from: rooms, load: &load) }
         plan.isEnding = false
-        try director.save(plan)
-        let errors = await director.apply()
+        let errors = try await director.replacePlan(by: plan)
         guard errors.isEmpty else { throw LabError(errors.joined(separator: "\n")) }
         try await wait(for: &director, since: start)
         return director.plan
@@ -121,13 +120,19 @@ package struct ClassStart {
                 + "add a host with --hosts, or use --overcommit")
     }
 
+    /// One lab of emulated machines can take half an hour.
+    private static let stallTimeout = Duration.seconds(3600)
+
     /// Shows the progress until everybody can begin.
     private func wait(for director: inout ClassDirector, since start: Instant) async throws {
         var known: [Int: ClassStatus.Seat.Phase] = [:]
         var failures = 0
         let deadline = Instant.now + .seconds(30)
+        var polling = Polling(within: Self.stallTimeout, every: .seconds(1))
         while true {
-            for report in try await director.update() {
+            let reports = try await director.update()
+            guard !director.plan.isEnding else { throw ClassDirector.Ended(name: director.plan.name) }
+            for report in reports {
                 if let error = report.error { director.trainer.warn(error) }
                 // A host that is serving needs a moment for another address.
                 let publicName = director.plan.hosts.first { $0.name == report.host }?.publicName
@@ -140,6 +145,7 @@ package struct ClassStart {
                         let student = director.plan.students.first(where: { $0.number == seat.number && $0.host == report.host })
                     else { continue }
                     known[seat.number] = seat.phase
+                    polling = Polling(within: Self.stallTimeout, every: .seconds(1))
                     let who = "student \(student.number)\(student.name.isEmpty ? "" : " (\(student.name))")"
                     let time = start.elapsed.brief
                     switch seat.phase {
@@ -157,7 +163,11 @@ package struct ClassStart {
                 }
             }
             if director.plan.students.allSatisfy({ [.ready, .failed].contains(known[$0.number]) }) { break }
-            try await Time.sleep(for: .seconds(1))
+            guard try await polling.next() else {
+                throw LabError(
+                    "no student's lab has made progress for \(Self.stallTimeout.brief). See classes/\(director.plan.name)/log in the "
+                        + "machine store of each host, and repeat the command")
+            }
         }
         guard failures == 0 else { throw LabError("\(failures) labs could not be created; see above, then repeat the command") }
     }

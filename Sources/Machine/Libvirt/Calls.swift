@@ -14,7 +14,7 @@ func repeating<Value>(_ call: () throws(LibvirtError) -> Value) throws(LibvirtEr
     return try call()
 }
 
-/// Throws if `status` is negative, and returns it otherwise.
+/// Throws if `status` is negative, and returns it otherwise. The call must be idempotent: for others, use `change` or `once`.
 @discardableResult
 func check(_ status: @autoclosure () throws(LibvirtError) -> CInt, _ operation: @autoclosure () -> String) throws(LibvirtError)
     -> CInt
@@ -41,6 +41,31 @@ func change(
     } catch {
         guard attempts > 1, done.contains(error.code) else { throw error }
     }
+}
+
+/// Makes a call that must take effect only once, although its reply may be lost with the connection.
+///
+/// - Parameter recover: runs before each retry. It returns the result of an attempt that has taken effect, or nil to try again.
+func once<Value>(
+    _ call: () throws(LibvirtError) -> Value, recover: () throws(LibvirtError) -> Value?
+) throws(LibvirtError) -> Value {
+    var isRetry = false
+    return try repeating { () throws(LibvirtError) in
+        if isRetry, let result = try recover() { return result }
+        isRetry = true
+        return try call()
+    }
+}
+
+/// Throws if `status` is negative, without a retry.
+func require(_ status: CInt, _ operation: String) throws(LibvirtError) {
+    guard status >= 0 else { throw .last(operation) }
+}
+
+/// Throws if libvirt returned no handle, without a retry.
+func require(_ handle: OpaquePointer?, _ operation: String) throws(LibvirtError) -> OpaquePointer {
+    guard let handle else { throw .last(operation) }
+    return handle
 }
 
 /// Converts the result of a predicate: 1, 0 or -1.

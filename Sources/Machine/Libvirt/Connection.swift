@@ -1,5 +1,6 @@
 internal import CLibvirt
 import Foundation
+import Synchronization
 
 /// A connection to a libvirt driver, local or remote. Closes when the last reference disappears.
 ///
@@ -11,6 +12,7 @@ import Foundation
 public final class Connection: @unchecked Sendable {
     private let handles: Handles
     private let open: (_ patience: Duration) throws(LibvirtError) -> OpaquePointer
+    private let idleStreamConnections = Mutex<[Connection]>([])
 
     /// libvirt prints every error to stderr unless a handler is set. This module throws errors instead.
     private static let silence: Void = virSetErrorFunc(nil) { _, _ in }
@@ -36,6 +38,23 @@ public final class Connection: @unchecked Sendable {
             }
         }
         handles = Handles(try open(Outage.isPlausible(for: uri ?? "") ? Outage.atFirst : .zero), free: virConnectClose)
+    }
+
+    /// Opens another connection to the same driver.
+    private init(beside other: Connection) throws(LibvirtError) {
+        open = other.open
+        handles = Handles(try open(Outage.afterLoss), free: virConnectClose)
+    }
+
+    /// Runs `body` with a connection that carries no other call meanwhile, which every stream needs.
+    ///
+    /// Before 9.6, libvirtd can drop the reply to another call when a stream on the same connection ends, so that call never returns.
+    /// See `daemonStreamHandleWrite` in libvirt's `src/remote/remote_daemon_stream.c`, fixed by commit 411cbe7199.
+    func withStreamConnection(_ body: (Connection) throws(LibvirtError) -> Void) throws(LibvirtError) {
+        let idle = idleStreamConnections.withLock { $0.popLast() }
+        let connection = if let idle { idle } else { try Connection(beside: self) }
+        try body(connection)
+        idleStreamConnections.withLock { $0.append(connection) }
     }
 
     /// The open connection. If the daemon stays away, it is the broken one, with which calls fail.
@@ -155,8 +174,12 @@ extension Connection {
     /// - Parameter paused: leaves the processors halted until ``Domain/resume()``.
     public func createDomain(xml: String, paused: Bool = false) throws(LibvirtError) -> Domain {
         let flags = paused ? VIR_DOMAIN_START_PAUSED.rawValue : 0
-        return try Domain(
-            owning: checkHandle(virDomainCreateXML(handle, xml, flags), "start \(Domain.title(inXML: xml))"), on: self)
+        return try once { () throws(LibvirtError) in
+            try Domain(owning: require(virDomainCreateXML(handle, xml, flags), "start \(Domain.title(inXML: xml))"), on: self)
+        } recover: { () throws(LibvirtError) in
+            guard let started = try domain(named: elementName(inXML: xml)), try started.isActive else { return nil }
+            return started
+        }
     }
 }
 
@@ -177,9 +200,13 @@ extension Connection {
 
     /// Defines a persistent network, or redefines the one with the same name and UUID. Does not start it.
     public func defineNetwork(xml: String) throws(LibvirtError) -> Network {
-        try Network(
-            owning: checkHandle(
-                virNetworkDefineXML(handle, xml), "define \(elementTitle("network", inXML: xml))"), on: self)
+        // Without a UUID in the XML, a second definition would conflict with the first.
+        try once { () throws(LibvirtError) in
+            try Network(
+                owning: require(virNetworkDefineXML(handle, xml), "define \(elementTitle("network", inXML: xml))"), on: self)
+        } recover: { () throws(LibvirtError) in
+            XMLReader(xml)?.text(at: "/network/uuid") == nil ? try network(named: elementName(inXML: xml)) : nil
+        }
     }
 }
 
@@ -197,15 +224,25 @@ extension Connection {
     /// - Parameter builds: false if the directory exists.
     public func createStoragePool(xml: String, builds: Bool) throws(LibvirtError) -> StoragePool {
         let flags = builds ? VIR_STORAGE_POOL_CREATE_WITH_BUILD.rawValue : 0
-        return try StoragePool(
-            owning: checkHandle(
-                virStoragePoolCreateXML(handle, xml, flags), "create \(elementTitle("storage pool", inXML: xml))"), on: self)
+        let operation = "create \(elementTitle("storage pool", inXML: xml))"
+        return try once { () throws(LibvirtError) in
+            try StoragePool(owning: require(virStoragePoolCreateXML(handle, xml, flags), operation), on: self)
+        } recover: { () throws(LibvirtError) in
+            guard let created = try storagePool(named: elementName(inXML: xml)), try created.isActive else { return nil }
+            return created
+        }
     }
 
     /// Defines a persistent storage pool. Neither builds nor starts it.
     public func defineStoragePool(xml: String) throws(LibvirtError) -> StoragePool {
-        try StoragePool(
-            owning: checkHandle(
-                virStoragePoolDefineXML(handle, xml, 0), "define \(elementTitle("storage pool", inXML: xml))"), on: self)
+        let operation = "define \(elementTitle("storage pool", inXML: xml))"
+        return try once { () throws(LibvirtError) in
+            try StoragePool(owning: require(virStoragePoolDefineXML(handle, xml, 0), operation), on: self)
+        } recover: { () throws(LibvirtError) in
+            try storagePool(named: elementName(inXML: xml))
+        }
     }
 }
+
+/// Returns the name in the XML of a domain, network, pool or volume.
+func elementName(inXML xml: String) -> String { XMLReader(xml)?.text(at: "/*/name") ?? "" }

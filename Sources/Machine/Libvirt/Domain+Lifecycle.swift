@@ -1,4 +1,5 @@
 internal import CLibvirt
+import Glibc
 
 extension Domain {
     /// Data that is removed together with a domain's definition.
@@ -16,6 +17,9 @@ extension Domain {
         /// The firmware's variables. Without this option, their existence is an error.
         public static let nvram = UndefineOptions(rawValue: VIR_DOMAIN_UNDEFINE_NVRAM.rawValue)
         public static let everything: UndefineOptions = [.managedSave, .snapshotsMetadata, .checkpointsMetadata, .nvram]
+        /// Leaves the file with the firmware's variables, like a disk.
+        public static let keepingNVRAM = UndefineOptions(rawValue: VIR_DOMAIN_UNDEFINE_KEEP_NVRAM.rawValue)
+        public static let everythingButNVRAM = everything.subtracting(.nvram).union(.keepingNVRAM)
     }
 
     /// Starts the domain, from its saved memory if it has some. Returns when QEMU is running, before the guest has booted.
@@ -30,13 +34,15 @@ extension Domain {
     /// Starts QEMU without running the guest. libvirt stops it again when the connection ends.
     public func startHalted() throws(LibvirtError) {
         let flags = VIR_DOMAIN_START_PAUSED.rawValue | VIR_DOMAIN_START_AUTODESTROY.rawValue
-        try check(virDomainCreateWithFlags(handle, flags), "start domain \(name)")
+        try change(virDomainCreateWithFlags(handle, flags), done: [.operationInvalid], "start domain \(name)")
     }
 
     /// Requests a shutdown through the guest agent or else the power button, and returns immediately. ``state()`` shows when the guest is
     /// off.
     public func shutdown() throws(LibvirtError) {
-        try check(virDomainShutdownFlags(handle, VIR_DOMAIN_SHUTDOWN_DEFAULT.rawValue), "shut down domain \(name)")
+        try change(
+            virDomainShutdownFlags(handle, VIR_DOMAIN_SHUTDOWN_DEFAULT.rawValue), done: [.operationInvalid],
+            "shut down domain \(name)")
     }
 
     /// Powers the domain off immediately. A transient domain disappears.
@@ -46,20 +52,30 @@ extension Domain {
 
     /// Kills a container's process 1, and thereby all of its processes. Unlike ``destroy()``, it does not ask them to end.
     public func killInit() throws(LibvirtError) {
-        try check(
-            virDomainSendProcessSignal(handle, 1, VIR_DOMAIN_PROCESS_SIGNAL_KILL.rawValue, 0), "kill domain \(name)")
+        try change(
+            virDomainSendProcessSignal(handle, 1, VIR_DOMAIN_PROCESS_SIGNAL_KILL.rawValue, 0),
+            done: [.operationInvalid, .systemError],
+            "kill domain \(name)")
     }
 
-    /// True if libvirt finds a container's process 1.
-    public var hasInit: Bool {
+    /// The state of a container's process 1, as libvirt knows it.
+    public enum InitProcess: Sendable {
+        case running
+        /// libvirt knows its ID, but may not signal it.
+        case unreachable
+        /// It has exited, or the controller has not reported its ID. libvirt then still has that of the container's last run.
+        case unknown
+    }
+
+    public var initProcess: InitProcess {
         get throws(LibvirtError) {
             do {
                 try check(
                     virDomainSendProcessSignal(handle, 1, VIR_DOMAIN_PROCESS_SIGNAL_NOP.rawValue, 0), "signal domain \(name)")
-                return true
+                return .running
             } catch {
                 if error.isDaemonAway { throw error }
-                return false
+                return [.operationInvalid, .noDomain].contains(error.code) || error.systemError == ESRCH ? .unknown : .unreachable
             }
         }
     }
@@ -74,21 +90,24 @@ extension Domain {
     }
 
     public func resume() throws(LibvirtError) {
-        try check(virDomainResume(handle), "resume domain \(name)")
+        try change(virDomainResume(handle), done: [.operationInvalid], "resume domain \(name)")
     }
 }
 
 extension Domain {
     /// Saves the memory to a file on the host and stops the domain.
     public func save(to path: String) throws(LibvirtError) {
-        try check(virDomainSave(handle, path), "save domain \(name) to \(path)")
+        try change(virDomainSave(handle, path), done: [.operationInvalid], "save domain \(name) to \(path)")
     }
 
     /// Saves the memory to a file that libvirt manages, and stops the domain. The next start continues from there.
     /// - Parameter running: lets the next start resume the domain even if it is paused now.
     public func managedSave(running: Bool = false) throws(LibvirtError) {
-        try check(
-            virDomainManagedSave(handle, running ? VIR_DOMAIN_SAVE_RUNNING.rawValue : 0), "save domain \(name)")
+        try once { () throws(LibvirtError) in
+            try require(virDomainManagedSave(handle, running ? VIR_DOMAIN_SAVE_RUNNING.rawValue : 0), "save domain \(name)")
+        } recover: { () throws(LibvirtError) in
+            try hasManagedSave ? () : nil
+        }
     }
 
     /// True if ``managedSave(running:)`` has saved memory for the next start. False for drivers that cannot save memory.
@@ -120,8 +139,14 @@ extension Domain {
     public func snapshotExternally(xml: String, diskOnly: Bool = false) throws(LibvirtError) {
         var flags = VIR_DOMAIN_SNAPSHOT_CREATE_NO_METADATA.rawValue | VIR_DOMAIN_SNAPSHOT_CREATE_ATOMIC.rawValue
         if diskOnly { flags |= VIR_DOMAIN_SNAPSHOT_CREATE_DISK_ONLY.rawValue }
-        let snapshot = try checkHandle(virDomainSnapshotCreateXML(handle, xml, flags), "take a snapshot of domain \(name)")
-        virDomainSnapshotFree(snapshot)
+        let layers = Set(XMLReader(xml)?.texts(at: "/domainsnapshot/disks/disk/source/@file") ?? [])
+        try once { () throws(LibvirtError) in
+            let snapshot = try require(virDomainSnapshotCreateXML(handle, xml, flags), "take a snapshot of domain \(name)")
+            virDomainSnapshotFree(snapshot)
+        } recover: { () throws(LibvirtError) in
+            let current = XMLReader(try self.xml())?.texts(at: "/domain/devices/disk/source/@file") ?? []
+            return !layers.isEmpty && layers.isSubset(of: current) ? () : nil
+        }
     }
 }
 
@@ -130,8 +155,9 @@ extension Connection {
     /// - Parameter xml: replaces the saved domain XML. It may only differ in details that the guest cannot see, such as the files
     ///   of its disks.
     public func restoreDomainPaused(from path: String, xml: String) throws(LibvirtError) {
-        try check(
-            virDomainRestoreFlags(handle, path, xml, VIR_DOMAIN_SAVE_PAUSED.rawValue), "restore a domain from \(path)")
+        try change(
+            virDomainRestoreFlags(handle, path, xml, VIR_DOMAIN_SAVE_PAUSED.rawValue), done: [.operationInvalid],
+            "restore a domain from \(path)")
     }
 
     /// Returns the domain XML in a file with saved memory.

@@ -89,15 +89,18 @@ extension Domain {
     ///   - live: adds the device to the running domain.
     ///   - config: adds the device to the definition.
     public func attachDevice(xml: String, live: Bool, config: Bool) throws(LibvirtError) {
-        try check(
-            virDomainAttachDeviceFlags(handle, xml, impact(live: live, config: config)), "attach a device to domain \(name)")
+        try change(
+            virDomainAttachDeviceFlags(handle, xml, impact(live: live, config: config)),
+            done: [.operationInvalid, .operationFailed],
+            "attach a device to domain \(name)")
     }
 
     /// Removes a device. A running guest has to release it first: ``xml(inactive:)`` shows when it has.
     /// - Throws: ``LibvirtError/Code/deviceMissing`` if the domain has no such device.
     public func detachDevice(xml: String, live: Bool, config: Bool) throws(LibvirtError) {
-        try check(
+        try change(
             virDomainDetachDeviceFlags(handle, xml, impact(live: live, config: config)),
+            done: [.deviceMissing, .operationFailed],
             "detach a device from domain \(name)")
     }
 

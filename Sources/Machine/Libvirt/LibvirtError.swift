@@ -111,6 +111,10 @@ extension LibvirtError {
         /// The client does not support the required authentication, for example polkit without an agent.
         public static let authUnavailable = Code(VIR_ERR_AUTH_UNAVAILABLE)
         public static let authCancelled = Code(VIR_ERR_AUTH_CANCELLED)
+        /// Among other causes, the disk already has a block job.
+        public static let operationUnsupported = Code(VIR_ERR_OPERATION_UNSUPPORTED)
+        /// The disk already has a block job that copies it.
+        public static let blockJobActive = Code(VIR_ERR_BLOCK_COPY_ACTIVE)
         public static let deviceMissing = Code(VIR_ERR_DEVICE_MISSING)
     }
 }

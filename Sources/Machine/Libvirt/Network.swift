@@ -163,9 +163,9 @@ extension Network {
             case .dnsTXT: VIR_NETWORK_SECTION_DNS_TXT
             case .dnsSRV: VIR_NETWORK_SECTION_DNS_SRV
             }
-        try check(
+        try change(
             virNetworkUpdate(
                 handle, verb.rawValue, part.rawValue, parentIndex, xml, impact(live: live, config: config)),
-            "update network \(name)")
+            done: [.operationInvalid], "update network \(name)")
     }
 }

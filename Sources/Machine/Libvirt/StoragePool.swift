@@ -41,12 +41,12 @@ public final class StoragePool: @unchecked Sendable {
 
     /// Removes the definition; the files remain.
     public func undefine() throws(LibvirtError) {
-        try check(virStoragePoolUndefine(handle), "remove storage pool \(name)")
+        try change(virStoragePoolUndefine(handle), done: [.noStoragePool], "remove storage pool \(name)")
     }
 
     /// Deletes the pool's directory, which must be empty. The pool must be inactive.
     public func delete() throws(LibvirtError) {
-        try check(virStoragePoolDelete(handle, 0), "delete storage pool \(name)")
+        try change(virStoragePoolDelete(handle, 0), done: [.systemError], "delete storage pool \(name)")
     }
 
     /// Sets whether the pool starts with the host.
@@ -109,9 +109,15 @@ extension StoragePool {
     /// Creates a volume from a `<volume>` document.
     /// - Throws: ``LibvirtError/Code/storageVolumeExists`` if the name is taken.
     public func createVolume(xml: String) throws(LibvirtError) -> StorageVolume {
-        try StorageVolume(
-            owning: checkHandle(
-                virStorageVolCreateXML(handle, xml, 0),
-                "create \(elementTitle("volume", inXML: xml)) in storage pool \(name)"), on: reference.connection)
+        let operation = "create \(elementTitle("volume", inXML: xml)) in storage pool \(name)"
+        let volumeName = elementName(inXML: xml)
+        let isNameFree = try volume(named: volumeName) == nil
+        return try once { () throws(LibvirtError) in
+            try StorageVolume(owning: require(virStorageVolCreateXML(handle, xml, 0), operation), on: reference.connection)
+        } recover: { () throws(LibvirtError) in
+            // The daemon may have stopped halfway, before it set the format or the owner.
+            if isNameFree { try volume(named: volumeName)?.delete() }
+            return nil
+        }
     }
 }

@@ -27,11 +27,18 @@ public final class StorageVolume: @unchecked Sendable {
         get throws(LibvirtError) { try reference.handle }
     }
 
-    /// Returns a stream and the volume's handle on the same connection. A stream cannot move to another, so this first tries it.
-    private func newStream(_ operation: String) throws(LibvirtError) -> (volume: OpaquePointer, stream: OpaquePointer) {
-        _ = try path
-        let volume = try handle
-        return (volume, try checkHandle(virStreamNew(virStorageVolGetConnect(volume), 0), operation))
+    /// Runs `body` with a new stream, and the volume's handle on that stream's own connection.
+    private func withStream(
+        _ operation: String, _ body: (_ volume: OpaquePointer, _ stream: OpaquePointer) throws(LibvirtError) -> Void
+    ) throws(LibvirtError) {
+        try reference.connection.withStreamConnection { (connection) throws(LibvirtError) in
+            let volume: OpaquePointer = try checkHandle(virStorageVolLookupByKey(connection.handle, key), operation)
+            defer { virStorageVolFree(volume) }
+            let stream = try require(virStreamNew(virStorageVolGetConnect(volume), 0), operation)
+            defer { virStreamFree(stream) }
+            try body(volume, stream)
+            try require(virStreamFinish(stream), operation)
+        }
     }
 
     /// The path on the host.
@@ -76,16 +83,15 @@ extension StorageVolume {
     /// - Parameter body: called on this thread; returns false to cancel the download, which throws.
     public func download(_ body: (UnsafeRawBufferPointer) -> Bool) throws(LibvirtError) {
         let operation = "download volume \(name)"
-        let (volume, stream) = try newStream(operation)
-        defer { virStreamFree(stream) }
-        try check(virStorageVolDownload(volume, stream, 0, 0, 0), operation)
-        let status = withoutActuallyEscaping(body) { body in
-            var sink = DownloadSink(body: body)
-            return withUnsafeMutablePointer(to: &sink) { virStreamRecvAll(stream, DownloadSink.receive, $0) }
+        try withStream(operation) { (volume, stream) throws(LibvirtError) in
+            try require(virStorageVolDownload(volume, stream, 0, 0, 0), operation)
+            let status = withoutActuallyEscaping(body) { body in
+                var sink = DownloadSink(body: body)
+                return withUnsafeMutablePointer(to: &sink) { virStreamRecvAll(stream, DownloadSink.receive, $0) }
+            }
+            // A failed receive has aborted the stream already.
+            try require(status, operation)
         }
-        // A failed receive has aborted the stream already.
-        try check(status, operation)
-        try check(virStreamFinish(stream), operation)
     }
 
     /// Returns the whole content. For small volumes.
@@ -128,23 +134,23 @@ extension StorageVolume {
         let file = open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { throw LibvirtError.system(errno, operation) }
         defer { close(file) }
-        let size = lseek(file, 0, SEEK_END)
-        guard size >= 0, lseek(file, 0, SEEK_SET) == 0 else { throw LibvirtError.system(errno, operation) }
 
-        let (volume, stream) = try newStream(operation)
-        defer { virStreamFree(stream) }
-        try check(
-            virStorageVolUpload(
-                volume, stream, 0, UInt64(size), VIR_STORAGE_VOL_UPLOAD_SPARSE_STREAM.rawValue), operation)
-        let status = withoutActuallyEscaping(progress) { progress in
-            var source = UploadSource(file: file, progress: progress)
-            return withUnsafeMutablePointer(to: &source) { source in
-                virStreamSparseSendAll(stream, UploadSource.read, UploadSource.section, UploadSource.skip, source)
+        try repeating { () throws(LibvirtError) in
+            let size = lseek(file, 0, SEEK_END)
+            guard size >= 0, lseek(file, 0, SEEK_SET) == 0 else { throw LibvirtError.system(errno, operation) }
+            try withStream(operation) { (volume, stream) throws(LibvirtError) in
+                let flags = VIR_STORAGE_VOL_UPLOAD_SPARSE_STREAM.rawValue
+                try require(virStorageVolUpload(volume, stream, 0, UInt64(size), flags), operation)
+                let status = withoutActuallyEscaping(progress) { progress in
+                    var source = UploadSource(file: file, progress: progress)
+                    return withUnsafeMutablePointer(to: &source) { source in
+                        virStreamSparseSendAll(stream, UploadSource.read, UploadSource.section, UploadSource.skip, source)
+                    }
+                }
+                // A failed send has aborted the stream already.
+                try require(status, operation)
             }
         }
-        // A failed send has aborted the stream already.
-        try check(status, operation)
-        try check(virStreamFinish(stream), operation)
     }
 }
 

@@ -141,7 +141,7 @@ public struct CreateRequest: Sendable {
             return hasEngine ? nil : "the guest image always has Docker: choose a system for a machine without it"
         }
         let conflicts = [
-            (Architecture.host != .x86, "needs an x86-64 host, because it boots with a BIOS"),
+            (Architecture.host != .x86, "needs an x86-64 host"),
             (orchestrator == .swarmd, "cannot run swarmd, which needs Swarmlab's guest image: use the orchestrator engine"),
             (image != nil, "takes the place of the guest image: choose only one of them"),
             (customization.engine != nil, "gets the version of Docker that its install script chooses: leave the version out"),

@@ -5,7 +5,7 @@ public struct EngineSource: Sendable, Equatable, CustomStringConvertible {
     package enum Origin: Sendable, Equatable {
         /// The engine of the guest image.
         case image
-        /// Docker's static archive of this version takes its place when Debian no longer has it.
+        /// Debian's packages, from a fixed snapshot of its archive once the suite has moved on. Docker's static archive is the last resort.
         case debian(suite: String, version: String)
         /// Docker's static archive of a version.
         case release(String)
@@ -21,6 +21,7 @@ public struct EngineSource: Sendable, Equatable, CustomStringConvertible {
     private static let releases: [(version: String, origin: Origin)] = [
         ("20.10.24", .debian(suite: "bookworm", version: "20.10.24")), ("26.1.5", .image), ("27.5.1", .release("27.5.1")),
         ("28.5.2", .debian(suite: "forky", version: "28.5.2")), ("29.7.2", .release("29.7.2")),
+        ("29.10.2", .release("29.10.2")),
     ]
 
     /// Parses a version (`28`, `28.x`, `28.5.2`), a path, or a URL that ends with `#sha256=DIGEST`.
@@ -28,7 +29,7 @@ public struct EngineSource: Sendable, Equatable, CustomStringConvertible {
         description = text.trimmingCharacters(in: .whitespaces)
         if let number = description.wholeMatch(of: #/[vV]?(\d+(?:\.\d+)*)(?:\.[xX*])?|(?i:latest|stable)/#) {
             let wanted = "\(number.1 ?? "")."
-            guard let release = Self.releases.first(where: { "\($0.version).".hasPrefix(wanted) }) else {
+            guard let release = Self.releases.last(where: { "\($0.version).".hasPrefix(wanted) }) else {
                 throw .failed(
                     "Swarmlab knows Docker \(Self.releases.map(\.version).joined(separator: ", ")), but not \(description). For another version, "
                         + "download its archive from https://download.docker.com/linux/static/stable/\(Architecture.host.rawValue)/ "

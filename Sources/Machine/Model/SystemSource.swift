@@ -3,72 +3,24 @@ import Foundation
 /// A cloud image that takes the place of the guest image, and where it comes from.
 public struct SystemSource: Sendable, Equatable, CustomStringConvertible {
     package enum Origin: Sendable, Equatable {
-        case published(Publication)
+        case published(PublishedSystem)
         case file(String)
         case download(url: String, sha256: String)
-    }
-
-    /// The newest image of a distribution's release.
-    package struct Publication: Sendable, Equatable {
-        package let name: String
-        /// The host and the path of the folder with the two files.
-        let folder: String
-        let image: String
-        let checksums: String
-        /// True if its programs are built for x86-64-v2.
-        package var needsLevel2 = false
-
-        /// Returns the addresses of the image and of its checksum file.
-        ///
-        /// - Parameter mirror: a server that has each publisher's host as a folder.
-        package func urls(mirror: String?) -> (image: String, checksums: String) {
-            let base = mirror.map { $0.hasSuffix("/") ? $0 : $0 + "/" } ?? "https://"
-            return ("\(base)\(folder)/\(image)", "\(base)\(folder)/\(checksums)")
-        }
-
-        /// Returns the image's SHA-256 or SHA-512 from a checksum file, in GNU's or BSD's format.
-        package func digest(in text: String) -> String? {
-            text.split(whereSeparator: \.isNewline).lazy.compactMap { line -> String? in
-                let words = line.split { $0.isWhitespace || "*()".contains($0) }
-                guard words.contains(image[...]) else { return nil }
-                return words.first { [64, 128].contains($0.count) && $0.allSatisfy { $0.isASCII && $0.isHexDigit } }?.lowercased()
-            }.first
-        }
     }
 
     package var origin: Origin
     /// The name, the path as the user has written it, or the address without its digest.
     public let description: String
 
-    private static let publications = [
-        debian("12", "bookworm"), debian("13", "trixie"), ubuntu("22.04", "jammy"), ubuntu("24.04", "noble"),
-        Publication(
-            name: "rocky-9", folder: "dl.rockylinux.org/pub/rocky/9/images/x86_64",
-            image: "Rocky-9-GenericCloud-Base.latest.x86_64.qcow2",
-            checksums: "Rocky-9-GenericCloud-Base.latest.x86_64.qcow2.CHECKSUM", needsLevel2: true),
-    ]
-
-    private static func debian(_ version: String, _ suite: String) -> Publication {
-        Publication(
-            name: "debian-\(version)", folder: "cloud.debian.org/images/cloud/\(suite)/latest",
-            image: "debian-\(version)-generic-amd64.qcow2", checksums: "SHA512SUMS")
-    }
-
-    private static func ubuntu(_ version: String, _ suite: String) -> Publication {
-        Publication(
-            name: "ubuntu-\(version)", folder: "cloud-images.ubuntu.com/releases/\(suite)/release",
-            image: "ubuntu-\(version)-server-cloudimg-amd64.img", checksums: "SHA256SUMS")
-    }
-
     /// The values that users can give, for help and errors.
     public static let choices =
-        publications.map(\.name).joined(separator: ", ") + ", the path of a cloud image, or URL#sha256=DIGEST"
+        PublishedSystem.all.map(\.name).joined(separator: ", ") + ", the path of a cloud image, or URL#sha256=DIGEST"
 
     /// Parses a name in any spelling (`Ubuntu 24.04`), a path, or a URL that ends with `#sha256=DIGEST`.
     public init(_ text: String) throws(MachineError) {
         func letters(_ name: String) -> String { name.lowercased().filter { !" -_:.".contains($0) } }
         let text = text.trimmingCharacters(in: .whitespacesAndNewlines)
-        if let publication = Self.publications.first(where: { letters($0.name) == letters(text) }) {
+        if let publication = PublishedSystem.all.first(where: { letters($0.name) == letters(text) }) {
             (origin, description) = (.published(publication), publication.name)
         } else if text.contains("://") {
             guard let (url, sha256) = text.checkedDownload else {
@@ -107,17 +59,25 @@ public struct SystemSource: Sendable, Equatable, CustomStringConvertible {
     }
 }
 
+/// The firmware that boots a cloud image.
+package enum Firmware: String, Codable, Sendable {
+    case bios, uefi
+}
+
 /// The part of `config.json` for a machine that runs a cloud image.
 public struct SystemConfiguration: Codable, Sendable, Equatable {
     /// The ``SystemSource/argument`` with which the machine was created.
     public var source: String
     /// True if this program has installed Docker, and manages it.
     public var hasEngine: Bool
+    /// Nil stands for a BIOS.
+    package var firmware: Firmware?
 
     package init(source: String, hasEngine: Bool) { (self.source, self.hasEngine) = (source, hasEngine) }
 
     enum CodingKeys: String, CodingKey {
         case source = "Source"
         case hasEngine = "HasEngine"
+        case firmware = "Firmware"
     }
 }

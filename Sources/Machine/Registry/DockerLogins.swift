@@ -34,8 +34,8 @@ public struct DockerLogins: Sendable {
     /// Returns nil if the user has no login there, or its helper does not tell it.
     func login(at registry: String) async -> RegistrySettings.Login? {
         for file in settings {
-            let entry = file.auths?.first { Self.registry(of: $0.key) == registry }
-            let helper = file.credHelpers?.first { Self.registry(of: $0.key) == registry }
+            let entry = Self.entry(for: registry, in: file.auths)
+            let helper = Self.entry(for: registry, in: file.credHelpers)
             if let (server, program) = helper ?? entry.flatMap({ entry in file.credsStore.map { (entry.key, $0) } }),
                 let login = await Self.ask(program, about: server)
             {
@@ -52,6 +52,24 @@ public struct DockerLogins: Sendable {
     private var settings: [Settings] {
         files.compactMap { try? JSONDecoder().decode(Settings.self, from: Data(contentsOf: URL(filePath: $0))) }
     }
+
+    /// Returns the registry's entry whose key Docker itself would use, or else the one with the shortest path.
+    private static func entry<Value>(for registry: String, in entries: [String: Value]?) -> (key: String, value: Value)? {
+        func rank(_ key: String) -> (Int, Int, String) {
+            let path = key.trimmingPrefix(#/https?:\/\//#).drop { $0 != "/" }
+            return (key == dockerHubKey ? 0 : 1, path.count, key)
+        }
+        return entries?.filter { Self.registry(of: $0.key) == registry && !isSessionToken($0.key) }.min {
+            rank($0.key) < rank($1.key)
+        }
+    }
+
+    /// A login through the browser also stores the tokens of its OAuth session, which no registry accepts as a password.
+    private static func isSessionToken(_ key: String) -> Bool {
+        key.hasSuffix("/access-token") || key.hasSuffix("/refresh-token")
+    }
+
+    private static let dockerHubKey = "https://index.docker.io/v1/"
 
     /// Keys may be addresses, such as `https://index.docker.io/v1/`.
     private static func registry(of key: String) -> String {

@@ -47,15 +47,19 @@ package struct HubCache: Sendable {
         return digest
     }
 
-    /// Returns the manifest of a tag, or while the registry cannot be reached, that of the complete image in the cache.
+    /// Returns the manifest of a tag, or while the registry is unreachable or limits pulls, that of the complete image in the cache.
     ///
     /// - Throws: ``HubClient/Failure``.
     func lastDigest(of repository: String, tag: String) async throws -> ContentDigest {
-        do { return try await digest(of: repository, tag: tag) } catch HubClient.Failure.unreachable(let reason, let outage) {
+        do { return try await digest(of: repository, tag: tag) } catch let failure as HubClient.Failure {
+            switch failure {
+            case .unreachable, .rateLimited: break
+            case .missing, .refused: throw failure
+            }
             var anonymous = self
             anonymous.foreign?.login = nil
             let known = [self, anonymous].compactMap { storage.completeDigest(of: $0.place(of: repository), tag: tag) }
-            guard let digest = known.first else { throw HubClient.Failure.unreachable(reason, outage) }
+            guard let digest = known.first else { throw failure }
             return digest
         }
     }

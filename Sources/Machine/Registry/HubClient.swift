@@ -16,12 +16,15 @@ struct HubClient: Sendable {
         /// The registry has no such image, or none that this client may read: Docker Hub does not say which.
         case missing
         case refused(String)
+        /// The registry still answers with status 429 after several attempts.
+        case rateLimited(advice: String)
 
         var description: String {
             switch self {
             case .unreachable(let reason, _): "cannot be reached (\(reason))"
             case .missing: "has no such image"
             case .refused(let reason): reason
+            case .rateLimited(let advice): "allows no more pulls for now: \(advice)"
             }
         }
     }
@@ -59,10 +62,10 @@ struct HubClient: Sendable {
         guard headers["content-type"]?.hasPrefix("application/vnd.docker.distribution.manifest.v1") != true else {
             throw Failure.missing
         }
-        guard let digest = headers["docker-content-digest"].flatMap({ ContentDigest($0) }) else {
-            throw Failure.refused("does not name the digest of \(repository):\(tag)")
-        }
-        return digest
+        if let digest = headers["docker-content-digest"].flatMap({ ContentDigest($0) }) { return digest }
+        // Some registries omit the header.
+        request.options = [Self.acceptedManifests, ("max-filesize", "\(ImageManifest.largest)")]
+        return ContentDigest(of: try await send(request, repository: repository).body)
     }
 
     /// Returns the bytes of a layer; nil if the registry does not tell them.
@@ -119,7 +122,15 @@ struct HubClient: Sendable {
         let scope = Scope(settings: settings, repository: repository)
         var request = request
         request.authorization = Self.authorizations.withLock { $0[scope] }
-        var response = try await request.send()
+        var response = try await sendPatiently(request)
+        if request.authorization != nil, response.isClientError {
+            Self.authorizations.withLock { $0[scope] = nil }
+            // Amazon ECR answers an expired token with 400, and without a challenge.
+            if ![401, 429].contains(response.status) {
+                request.authorization = nil
+                response = try await sendPatiently(request)
+            }
+        }
         if response.status == 401 {
             let challenge = response.headers["www-authenticate"] ?? ""
             do {
@@ -127,9 +138,9 @@ struct HubClient: Sendable {
             } catch let failure as Failure where failure == loginFailure && !needsLogin {
                 request.authorization = try await answer(challenge, as: nil)
             }
-            response = try await request.send()
+            response = try await sendPatiently(request)
         }
-        try response.check()
+        try check(response)
         Self.authorizations.withLock { known in
             if known.count > 1000 { known = [:] }
             known[scope] = request.authorization
@@ -151,8 +162,8 @@ struct HubClient: Sendable {
         realm.queryItems = (realm.queryItems ?? []) + parameters.filter { ["service", "scope"].contains($0.name) }
         var request = Request(url: realm.string ?? "", connectTimeout: connectTimeout, authority: settings.authority)
         request.authorization = basic
-        let response = try await request.send()
-        do { try response.check() } catch Failure.missing where basic != nil { throw loginFailure }
+        let response = try await sendPatiently(request)
+        do { try check(response) } catch Failure.missing where basic != nil { throw loginFailure }
         struct Grant: Decodable {
             var token: String?
             var accessToken: String?
@@ -165,6 +176,33 @@ struct HubClient: Sendable {
     }
 
     // MARK: - HTTP
+
+    /// The seconds to wait after each answer with status 429. Amazon ECR Public allows one anonymous pull per second.
+    private static let backoff = [1.0, 2.0, 4.0]
+
+    /// Sends a request, and repeats it while the registry asks for a short pause.
+    private func sendPatiently(_ request: Request) async throws -> Response {
+        var response = try await request.send()
+        for seconds in Self.backoff {
+            guard response.status == 429, let asked = response.shortRetryDelay else { break }
+            // The jitter separates the pulls that machines start together.
+            try await Task.sleep(for: .seconds(max(asked, seconds * .random(in: 1...1.5))))
+            response = try await request.send()
+        }
+        return response
+    }
+
+    private func check(_ response: Response) throws {
+        switch response.status {
+        // 416 says that a download had nothing left.
+        case 200, 206, 416: return
+        case 401, 403, 404: throw Failure.missing
+        case 429:
+            let advice = settings.login == nil ? "\"\(settings.loginCommand)\" raises the limit" : "try again later"
+            throw Failure.rateLimited(advice: advice)
+        default: throw Failure.unreachable("HTTP status \(response.status)", .fault)
+        }
+    }
 
     private enum Refusal: Error {
         /// The server cannot continue a download.
@@ -242,14 +280,13 @@ struct HubClient: Sendable {
             }
         }
 
-        func check() throws {
-            switch status {
-            // 416 says that a download had nothing left.
-            case 200, 206, 416: return
-            case 401, 403, 404: throw Failure.missing
-            case 429: throw Failure.refused("allows no more pulls for now: \"\(Program.name) registry login\" raises the limit")
-            default: throw Failure.unreachable("HTTP status \(status)", .fault)
-            }
+        var isClientError: Bool { (400..<500).contains(status) && status != 416 }
+
+        /// The seconds for which the registry asks to wait; nil if an engine would give up first, as with Docker Hub's quota.
+        var shortRetryDelay: Double? {
+            guard headers["ratelimit-remaining"]?.hasPrefix("0;") != true else { return nil }
+            let seconds = headers["retry-after"].flatMap(Double.init) ?? 0
+            return (0...6).contains(seconds) ? seconds : nil
         }
     }
 }

@@ -61,7 +61,10 @@ struct ImageSources: Sendable {
         do { return try await hub.digest(of: repository, tag: tag) } catch let failure as HubClient.Failure {
             if failure != CacheContents.full, let known = hub.fallback(for: repository, tag: tag, after: failure) { return known }
             // The public image exists then. The engine asks Docker Hub itself, and shows the user its reason.
-            if case .refused = failure { throw failure }
+            switch failure {
+            case .refused, .rateLimited: throw failure
+            case .missing, .unreachable: break
+            }
             guard let standIn = served.digest(of: repository, tag: tag) else { throw failure }
             log("\(repository):\(tag) is the stand-in, because \(hub.describe(failure))")
             if failure != .missing, Self.mayBePublic(repository), let client {

@@ -51,7 +51,7 @@ public struct LoadedImages: Sendable {
     public func load(_ archive: URL) async throws -> [LoadedImage] {
         struct List: Decodable { var Tags: [String]? }
         guard Command.path(of: "skopeo") != nil else {
-            throw MachineError.failed("loading images needs the program skopeo: sudo apt install skopeo")
+            throw MachineError.failed("loading images needs the program skopeo: \(PackageManager.installation(of: "skopeo"))")
         }
         let work = URL.largeTemporaryDirectory.appending(path: "image-\(UUID().uuidString)")
         try MachineStore.makeFolder(work)

@@ -34,7 +34,15 @@ public struct RegistrySettings: Codable, Sendable, Hashable {
     static let variable = "SWARMLAB_REGISTRY_UPSTREAM"
 
     /// The upstream's name in messages.
-    public var title: String { upstream == Self.dockerHub ? "Docker Hub" : upstream }
+    public var title: String { isDockerHub ? "Docker Hub" : upstream }
+
+    public var isDockerHub: Bool { upstream == Self.dockerHub }
+
+    /// The upstream's server; nil if its address is invalid.
+    public var hostAndPort: (host: String, port: Int)? {
+        guard let address = URLComponents(string: upstream), let host = address.host else { return nil }
+        return (host, address.port ?? (address.scheme == "http" ? 80 : 443))
+    }
 
     /// The command that stores a login for the upstream.
     var loginCommand: String { isForeign ? "docker login" : "\(Program.name) registry login" }

@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import Libvirt
 import Testing
@@ -22,9 +23,9 @@ import Testing
             throw MachineError.failed("no name")
         }
         let (right, wrong) = (String(repeating: "a", count: 64), String(repeating: "b", count: 64))
-        let other = "\(wrong)  \(publication.image).json\n"
+        let other = "\(wrong)  \(publication.fileName).json\n"
         #expect(
-            publication.digest(in: other + line.replacing("DIGEST", with: right).replacing("IMAGE", with: publication.image))
+            publication.digest(in: other + line.replacing("DIGEST", with: right).replacing("IMAGE", with: publication.fileName))
                 == right)
         #expect(publication.digest(in: other) == nil)
     }
@@ -35,6 +36,16 @@ import Testing
         defer { try? FileManager.default.removeItem(at: file) }
         try #require("\u{feff}\r\n#cloud-config\r\nfqdn: é\r\n".data(using: encoding)).write(to: file)
         #expect(try UserData(file.path).content() == Data("#cloud-config\nfqdn: é\n".utf8))
+    }
+
+    @Test func `each line of the table of systems is used`() throws {
+        let table = try String(contentsOf: Checkout.file("Sources/Machine/Model/systems.txt"), encoding: .utf8)
+        #expect(PublishedSystem.all.count == table.split(separator: "\n").count { !$0.hasPrefix("#") })
+        for system in PublishedSystem.all {
+            let urls = system.urls(mirror: nil)
+            #expect(urls.image.hasPrefix("https://") && urls.checksums.hasPrefix("https://"))
+            #expect(try SystemSource(system.name).origin == .published(system))
+        }
     }
 
     @Test func `user data that are too large are refused`() {

@@ -51,15 +51,16 @@ def test_versions_come_from_dockers_archives_and_their_digests_are_recorded(serv
     """Debian's engine takes the place of each archive, in a cache of its own."""
     pack("docker.tgz")
     digest, folder = sh("sha256sum docker.tgz").split()[0], f"linux/static/stable/{platform.machine()}"
-    sh(f"mkdir -p {folder}; for version in 27.5.1 28.5.2 29.7.2; do ln docker.tgz {folder}/docker-$version.tgz; done")
+    sh(f"mkdir -p {folder}; for version in 27.5.1 28.5.2 29.10.2; do ln docker.tgz {folder}/docker-$version.tgz; done")
     site = f"SWARMLAB_ENGINE_MIRROR=http://127.0.0.1:{server}/"
     root = Path(__file__).parents[3]
     table = (root / "Sources/Machine/Core/Scripts/engines.txt").read_text()
-    for number, version in [("27", "27.5.1"), ("28.x", "28.5.2"), ("29", "29.7.2")]:
+    for number, version in [("27", "27.5.1"), ("28.x", "28.5.2"), ("29", "29.10.2")]:
         # This mirror no longer has Debian's package.
-        output = sh(f"{site} MIRROR=http://127.0.0.1:{server}/gone MACHINE_CACHE_PATH=$PWD/cache machine image engine {number} || :")
+        gone = f"http://127.0.0.1:{server}/gone"
+        output = sh(f"{site} MIRROR={gone} SNAPSHOT_MIRROR={gone} MACHINE_CACHE_PATH=$PWD/cache machine image engine {number} || :")
         if f"{version} {platform.machine()} - " in table:
-            assert f"docker-{version}.tgz#sha256=DIGEST" in output
+            assert f"machine image engine --trust {number}" in output
             assert not [*Path("cache/engines").glob("*.tar")]
         else:
             assert f"has the digest {digest}" in output
@@ -71,6 +72,50 @@ def test_versions_come_from_dockers_archives_and_their_digests_are_recorded(serv
     Path("table").write_text("\n".join([*rows, rows[0].replace("27.5.1", "1.0")]))
     assert "cannot download" in sh(f"{site} {root}/scripts/generate/engines table", fails=True)
     assert [row.split()[2] for row in Path("table").read_text().splitlines()] == [digest, "ab", "-"]
+
+
+def test_validate_rejects_a_version_without_a_digest_and_its_command_solves_that(server: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    folder = f"linux/static/stable/{platform.machine()}"
+    sh(f"mkdir -p docker {folder}; cp /usr/bin/true docker/dockerd; tar -czf {folder}/docker-29.10.2.tgz docker")
+    monkeypatch.setenv("SWARMLAB_ENGINE_MIRROR", f"http://127.0.0.1:{server}")
+    monkeypatch.setenv("MACHINE_CACHE_PATH", str(Path("cache").absolute()))
+    Path("new.yaml").write_text("name: new\nmachines:\n  a: {engine: {version: 29}}\n")
+    Path("upgrade.yaml").write_text("name: upgrade\nmanagers: 1\nsteps:\n  - upgrade: 29\n")
+    assert sh("lab validate upgrade.yaml", status=1).startswith("upgrade.yaml:4:")
+    command = sh("lab validate new.yaml", status=1).partition("run: ")[2].splitlines()[0]
+    assert sh(f"sha256sum {folder}/*").split()[0] in sh(command)
+    sh("lab validate new.yaml; lab validate upgrade.yaml")
+
+
+def test_a_snapshot_has_the_engine_that_debian_testing_has_replaced() -> None:
+    """A script takes the place of apt, which would need Debian's signatures."""
+    for version in ["28.5.2", "29.1.0"]:
+        sh("mkdir -p tree/DEBIAN tree/usr/sbin; cp /usr/bin/true tree/usr/sbin/dockerd")
+        Path("tree/DEBIAN/control").write_text(
+            f"Package: docker.io\nVersion: {version}\nArchitecture: all\nMaintainer: x\nDescription: x\n"
+        )
+        sh(f"mkdir {version}; dpkg-deb --build tree {version}")
+    Path("bin").mkdir()
+    Path("bin/apt-get").write_text(f"""#!/bin/sh
+        if grep -q 'snapshots/20[0-9]*T000000Z forky' sources.list; then version=28.5.2; else version=29.1.0; fi
+        case $* in *download*) cp {Path.cwd()}/$version/*.deb . ;; esac""")
+    Path("bin/apt-get").chmod(0o755)
+    mirrors = "MIRROR=http://127.0.0.1:9/debian SNAPSHOT_MIRROR=http://127.0.0.1:9/snapshots"
+    assert sh(f"PATH=$PWD/bin:$PATH {mirrors} MACHINE_CACHE_PATH=$PWD/cache machine image engine 28").endswith("docker-28.5.tar")
+
+
+@pytest.mark.parametrize("version", ["26", "28"])
+def test_an_engine_trusts_loopback_and_the_addresses_of_a_closed_network(version: str) -> None:
+    sh(f"machine create --engine-version {version} n1")
+    cidrs = on("n1", "docker info --format '{{range .RegistryConfig.InsecureRegistryCIDRs}}{{.}} {{end}}'").split()
+    assert {"127.0.0.0/8", "198.18.255.254/32"} <= set(cidrs)
+    on(
+        "n1",
+        """
+        docker run -dq -p 5000:5000 registry:2 && docker pull -q busybox && docker tag busybox 127.0.0.1:5000/own
+        curl -s --retry 20 --retry-all-errors 127.0.0.1:5000/v2/ && docker push -q 127.0.0.1:5000/own && docker pull -q 127.0.0.1:5000/own
+        """,
+    )
 
 
 def test_an_engine_with_time_namespaces_and_without_runc_gets_a_warning() -> None:

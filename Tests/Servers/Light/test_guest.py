@@ -74,3 +74,8 @@ def test_machines_with_one_name_have_control_groups_of_their_own() -> None:
         assert sh(f"{other} {find}") == ""
     finally:
         sh(f"{other} rm -y twin")
+
+
+def test_the_guest_has_the_bindings_that_ansibles_apt_module_imports() -> None:
+    sh("machine create n1")
+    assert on("n1", "python3 -c 'import apt, apt.debfile, apt_pkg; print(apt.Cache()[\"git\"].is_installed)'") == "True"

@@ -35,6 +35,8 @@ package final class FakeFleet: Fleet, Sendable {
         /// The time for which the first machine stands still in a checkpoint.
         package var checkpointPause: Duration?
         package var processor: String?
+        /// The machines whose disks hang.
+        package var stalled: Set<String> = []
         /// The closed networks, by their names.
         package var policies: [String: NetworkPolicy] = [:]
         package var refusals: Set<Refusal> = []
@@ -163,6 +165,7 @@ package final class FakeFleet: Fleet, Sendable {
 
     package func kill(_ name: String) async throws {
         record("kill \(name)")
+        state.withLock { _ = $0.stalled.remove(name) }
         try change(name) { $0.state = .stopped }
         swarms.power(name, on: false)
     }
@@ -172,6 +175,13 @@ package final class FakeFleet: Fleet, Sendable {
         try failIfAsked("hold")
         try change(name) {
             if $0.state == .running || $0.state == .paused { $0.state = holds.contains(.pause) ? .paused : .running }
+        }
+        state.withLock { $0.stalled = holds.contains(.stall) ? $0.stalled.union([name]) : $0.stalled.subtracting([name]) }
+    }
+
+    package func holds(of name: String) async throws -> Set<Hold> {
+        state.withLock {
+            Set(($0.machines[name]?.state == .paused ? [.pause] : []) + ($0.stalled.contains(name) ? [.stall] : []))
         }
     }
 

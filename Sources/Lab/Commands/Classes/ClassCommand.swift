@@ -90,11 +90,15 @@ struct OpenClass: AsyncParsableCommand {
         Terminal.print("It is there until you press Ctrl-C.")
         if !noBrowser { Browser.open(address) }
         do {
-            while true {
+            while !director.plan.isEnding {
                 try await Time.sleep(for: .seconds(5))
                 _ = try await director.update()
             }
-        } catch is CancellationError {}  // the usual end
+        } catch is CancellationError {
+            // Ctrl-C is the usual way to stop.
+            return
+        } catch is ClassDirector.Ended {}
+        Terminal.print("Class \"\(director.plan.name)\" has ended")
     }
 }
 

@@ -37,7 +37,7 @@ struct LessonWindows: Sendable {
     ///   - environment: for a shell on this computer.
     func run(lesson: [String], shells: [(machine: String, command: [String])], environment: LabEnvironment) async throws {
         do { _ = try await tmux("-V") } catch {
-            throw LabError("a lesson needs the program tmux, which is not installed: sudo apt install tmux")
+            throw LabError("a lesson needs the program tmux, which is not installed: \(PackageManager.installation(of: "tmux"))")
         }
         if try await !tmux("has-session", "-t", Self.session).succeeded {
             do { try await open(lesson, shells, environment) } catch {

@@ -6,7 +6,7 @@ struct AllowOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
             """
-            Let the machines of a closed network reach HOST:PORT, a port of this computer (host:PORT), internet or all. Deployments, tests, \
+            Let the machines of a closed network reach HOST[:PORT], a port of the host (host:PORT), internet or all. Deployments, tests, \
             classes and third-party lessons close the network; none closes any other lab.
             """, valueName: "target"))
     var allow: [String] = []

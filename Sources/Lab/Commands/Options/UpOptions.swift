@@ -96,9 +96,6 @@ struct UpOptions: ParsableArguments {
     }
 
     var lab: LabUp.Options {
-        var options = LabUp.Options(
-            parallel: parallel, keepsOnFailure: keepOnFailure, timeout: swarmTimeout?.duration ?? .seconds(600))
-        options.isFresh = fresh
-        return options
+        LabUp.Options(parallel: parallel, keepsOnFailure: keepOnFailure, timeout: swarmTimeout?.duration ?? .seconds(600))
     }
 }

@@ -37,7 +37,7 @@ struct Heal: ReportingVerb {
         let lab = try await options.workspace(lab)
         var fault = try Fault(.heal, on.map { try MachineSelection($0).machines(of: lab.topology) } ?? [])
         fault.name = name
-        let isMissing = try check && !FaultList(lab).hasFault(on: fault.machines, named: name)
+        let isMissing = check ? try await !FaultList(lab).hasFault(on: fault.machines, named: name) : false
         try await fault.apply(to: lab)
         if isMissing { Terminal.printError("no such fault was in force any more") }
         return Result(lab: lab.name, wasActive: check ? !isMissing : nil)

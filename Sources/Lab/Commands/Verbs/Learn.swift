@@ -173,7 +173,7 @@ struct Learn: LabVerb {
     }
 
     private func remove(_ name: String, _ options: LabOptions) async throws {
-        let lock = try await LabLock.waiting(for: { try options.store.lock(name) })
+        let lock = try await LabLock.waiting(limit: .seconds(1800), for: { try options.store.lock(name) })
         defer { lock.release() }
         _ = try await LabDown(name, fleet: await options.fleet(), store: options.store).run()
     }

@@ -20,14 +20,15 @@ struct Status: LabVerb {
 
     func run() async throws {
         let workspace = try await options.workspace(lab, for: .looking)
-        let faults = try FaultList(workspace).all()
+        let faults = try await FaultList(workspace).observe()
         let snapshot = try await LabSnapshot.capture(workspace)
         switch format {
         case .table:
             Terminal.print(Terminal.table(StatusRow.headings + snapshot.machines.map { StatusRow($0).cells }))
             for entry in faults {
                 let rest = Duration.seconds(entry.end.timeIntervalSinceNow.rounded())
-                Terminal.print("Fault for another \(rest.brief): \(entry.fault)")
+                let gaps = entry.missing.isEmpty ? "" : " (no longer on \(entry.missing.joined(separator: ", ")))"
+                Terminal.print("Fault for another \(rest.brief): \(entry.fault)\(gaps)")
             }
             guard snapshot.machines.contains(where: { $0.machine?.isSuspended ?? false }) else { return }
             let age = try options.store.load(workspace.name)?.suspension.map { " for \($0.since.age)" } ?? ""
@@ -64,7 +65,7 @@ struct StatusRow: Encodable {
 
     static let headings = [["MACHINE", "STATE", "ADDRESS", "ROLE", "SWARM", "NODE", "AVAILABILITY"]]
 
-    init(_ machine: LabSnapshot.Machine, faults: [ActiveFault] = []) {
+    init(_ machine: LabSnapshot.Machine, faults: [ObservedFault] = []) {
         self.machine = machine.name
         state = machine.machine?.stateName ?? "Not created"
         address = machine.machine?.address ?? ""

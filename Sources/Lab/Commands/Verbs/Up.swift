@@ -30,7 +30,7 @@ struct Up: ReportingVerb {
     private func labToRecreate() async throws -> LabLocator.Found? {
         let found = try options.target(lab, for: .creating)
         guard try options.store.load(found.topology.name) != nil else { return nil }
-        let problems = await LabValidation(found).problems()
+        let problems = await LabValidation(found, store: options.store).problems()
         guard problems.isEmpty else { throw InvalidLabFile(file: found.file.shownPath, diagnostics: problems) }
         try options.refuseWithinRun(of: found.topology.name, "up --recreate")
         return found

@@ -25,7 +25,7 @@ struct Validate: AsyncParsableCommand {
         let found: LabLocator.Found
         do {
             found = try options.find(file)
-            let problems = fileOnly ? [] : await LabValidation(found).problems()
+            let problems = fileOnly ? [] : await LabValidation(found, store: options.store).problems()
             guard problems.isEmpty else { throw InvalidLabFile(file: found.file.shownPath, diagnostics: problems) }
         } catch let error as InvalidLabFile {
             Terminal.print(error.description, to: format == .json ? .errors : .output)

@@ -14,18 +14,10 @@ public struct FaultList: Sendable {
 
     public init(_ lab: Workspace) { self.lab = lab }
 
-    /// The faults in force, in the order in which they began.
+    /// The listed faults whose time is not over, in the order in which they began. ``observe()`` asks the machines.
     ///
     /// - Throws: ``LabError`` if the list exists, but cannot be read.
     public func all(now: Date = Date()) throws -> [ActiveFault] { try lab.store.faults(of: lab.name).filter { $0.end > now } }
-
-    /// Returns true if a fault is in force on one of `machines`. An empty list stands for all machines.
-    public func hasFault(on machines: [String], named name: String? = nil) throws -> Bool {
-        try all().map(\.fault).contains { fault in
-            (name == nil || fault.name == name)
-                && (machines.isEmpty || (fault.machines + fault.ends(among: names)).contains(where: machines.contains))
-        }
-    }
 
     func save(_ entries: [ActiveFault]) throws {
         try lab.store.reserve(lab.name).write(JSONEncoder().encode(entries), to: lab.store.faultFile(lab.name))
@@ -40,6 +32,7 @@ public struct FaultList: Sendable {
         }
         try await exclusively {
             if let undone = try await verify(since: Date()) { throw LabError(undone) }
+            try await reconcileWhileLocked()
             let affected = Set(fault.machines + fault.ends(among: names))
             try await check(fault, on: affected)
             if fault.hold != nil { try await lab.fleet.startFaultTimer(for: lab.name) }
@@ -83,7 +76,8 @@ public struct FaultList: Sendable {
             let isEverything = machines.isEmpty && name == nil
             // The end of all faults needs no list, so it also repairs a damaged one.
             let before = isEverything ? [] : try all()
-            let listed = isEverything ? (try? all(now: .distantPast)).map(affected(by:)) ?? Set(names) : []
+            // A machine that was suspended still has a fault whose listed time is over.
+            let listed = (try? all(now: .distantPast).filter { !before.contains($0) }).map(affected(by:)) ?? Set(names)
             let after = before.compactMap { entry -> ActiveFault? in
                 guard name == nil || entry.fault.name == name else { return entry }
                 guard !machines.isEmpty, let rest = entry.fault.without(machines, among: names) else { return nil }
@@ -166,7 +160,7 @@ public struct FaultList: Sendable {
 
     var names: [String] { lab.topology.machines.map(\.name) }
 
-    private func affected(by entries: [ActiveFault]) -> Set<String> {
+    func affected(by entries: [ActiveFault]) -> Set<String> {
         Set(entries.flatMap { $0.fault.machines + $0.fault.ends(among: names) })
     }
 

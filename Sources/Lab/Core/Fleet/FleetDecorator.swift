@@ -44,6 +44,7 @@ extension FleetDecorator {
     package func hold(_ name: String, _ holds: Set<Hold>, log: @escaping @Sendable (String) -> Void) async throws {
         try await fleet.hold(name, holds, log: log)
     }
+    package func holds(of name: String) async throws -> Set<Hold> { try await fleet.holds(of: name) }
     package func startFaultTimer(for lab: String) async throws { try await fleet.startFaultTimer(for: lab) }
     package func restore(_ name: String, from checkpoint: String) async throws { try await fleet.restore(name, from: checkpoint) }
     package func remove(_ name: String) async throws { try await fleet.remove(name) }

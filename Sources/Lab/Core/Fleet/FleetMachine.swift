@@ -62,6 +62,9 @@ public struct FleetMachine: Sendable, Equatable {
         return reason
     }
 
+    /// The addresses of all NICs, also while the machine is off.
+    var allAddresses: [String] { [reservedAddress].compactMap(\.self) + furtherAddresses }
+
     /// The state in docker-machine's wording.
     public var stateName: String { state?.rawValue ?? "Not Found" }
 }

@@ -11,6 +11,8 @@ extension LibvirtFleet {
         try await machines.hold(name, holds, log: log)
     }
 
+    public func holds(of name: String) async throws -> Set<Hold> { try await machines.holds(of: name) }
+
     public func restore(_ name: String, from checkpoint: String) async throws {
         try await machines.restore(name, from: checkpoint) { _ in }
     }

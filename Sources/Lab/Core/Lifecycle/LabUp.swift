@@ -17,8 +17,6 @@ public struct LabUp: Sendable {
         public var timeout: Duration
         /// Only names the ``MachineChanges``, so that a learner can go on after an upgrade of the lesson.
         public var acceptsFormerMachines = false
-        /// Builds the lab although the cache has it.
-        public var isFresh = false
 
         public init(parallel: Int = 4, keepsOnFailure: Bool = false, timeout: Duration = .seconds(600)) {
             self.parallel = parallel
@@ -52,8 +50,6 @@ public struct LabUp: Sendable {
     let options: Options
 
     public init(_ lab: Workspace, options: Options = .init()) {
-        var lab = lab
-        lab.isFresh = lab.isFresh || options.isFresh
         self.lab = lab
         self.options = options
     }
@@ -90,6 +86,7 @@ public struct LabUp: Sendable {
             try await NetworkClosure(lab).apply()
             async let standIns = lab.hasEngines ? lab.fleet.standInNotice(for: lab.topology.imageOrder) : nil
             var summary = try await bringUpMachines(present, created)
+            try await FaultList(lab).reconcile()
             if !summary.resumed.isEmpty { try await waitForSwarm(before?.suspension?.swarm) }
             summary.updated = try await updateSwarmd()
             async let logins: Void = PeerLogins(lab).update()

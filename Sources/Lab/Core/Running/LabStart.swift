@@ -27,7 +27,7 @@ public struct LabStart: Sendable {
         var lab = lab
         lab.isCacheable = true
         let checkpoints = StageCheckpoints(lab: lab, cache: cache, options: options)
-        guard !options.isFresh, try await resume(from: cache, with: checkpoints, key: key) else {
+        guard !lab.isFresh, try await resume(from: cache, with: checkpoints, key: key) else {
             try await cache.parking.trimParked(to: cache.limit, leaving: 0)
             return try await build(lab, key: key, checkpoints: checkpoints)
         }
@@ -39,7 +39,7 @@ public struct LabStart: Sendable {
 
     /// Completes a lab that is up. The user may have changed it, so nothing of this goes into the cache.
     private func repair() async throws -> LabUp.Summary {
-        if options.isFresh, try !lab.store.loadUp(lab.name).stages.isEmpty {
+        if lab.isFresh, try !lab.store.loadUp(lab.name).stages.isEmpty {
             lab.events(
                 .note("--fresh has no effect on a lab that is up. To rebuild it, run \(lab.command("up --recreate --fresh"))"))
         }

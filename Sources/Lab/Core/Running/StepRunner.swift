@@ -190,7 +190,7 @@ struct StepRunner: Sendable {
         case .fault(let fault):
             // A learner may have ended the fault, or may have read for longer than it lasts.
             let mayHaveEnded = !isUninterrupted && topology.isLesson && step.exercise == nil && !step.isProof
-            if fault.verb == .heal, !mayHaveEnded, try !FaultList(lab).hasFault(on: fault.machines) {
+            if fault.verb == .heal, !mayHaveEnded, try await !FaultList(lab).hasFault(on: fault.machines) {
                 attempt.mismatches = [Mismatch(expected: "a fault to heal", actual: "none is in force: give it a longer \"for\"")]
                 return
             }

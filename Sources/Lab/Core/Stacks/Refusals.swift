@@ -4,7 +4,7 @@ import MachineModel
 
 /// The servers outside of a closed lab that its machines have tried to reach. They often explain a failure.
 public struct Refusals: Sendable, Equatable {
-    /// Each as a value of `--allow`, in order. After a name, `PORT` stands for the port, which only the program knows.
+    /// In order, as `HOST:PORT`, or as a name if the machine only looked it up.
     public private(set) var destinations: [String] = []
 
     private static let mostShown = 12
@@ -22,7 +22,7 @@ public struct Refusals: Sendable, Equatable {
         destinations = found.compactMap { refusal in
             switch refusal {
             case .port(let host, let number): "\(host):\(number)"
-            case .name(let name): Self.isOutside(name, besides: ownNames) ? "\(name):PORT" : nil
+            case .name(let name): Self.isOutside(name, besides: ownNames) ? name : nil
             }
         }.sorted()
     }
@@ -31,11 +31,15 @@ public struct Refusals: Sendable, Equatable {
 
     /// A sentence with the destinations and the option; nil if there are none.
     public var note: String? {
-        guard let first = destinations.first else { return nil }
-        let shown = destinations.prefix(Self.mostShown).map { $0.replacing(":PORT", with: "") }
+        guard !destinations.isEmpty else { return nil }
+        let shown = destinations.prefix(Self.mostShown)
         let rest = destinations.count > shown.count ? " and \(destinations.count - shown.count) more" : ""
-        return "The lab's closed network has refused connections to \(shown.joined(separator: ", "))\(rest). "
-            + "To permit one, add --allow \(first), or \"allow\" in a lab file"
+        let refused = "The lab's closed network has refused connections to \(shown.joined(separator: ", "))\(rest)"
+        // A name without a dot is most likely a service that is missing.
+        guard let example = shown.first(where: { $0.contains(":") }) ?? shown.first(where: { $0.contains(".") }) else {
+            return refused
+        }
+        return "\(refused). To permit one, add --allow \(example), or \"allow\" in a lab file"
     }
 
     /// Engines pass on the name of a service that has no task yet, and ask Docker Hub for an image that the registry lacks.

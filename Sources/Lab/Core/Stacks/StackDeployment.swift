@@ -3,9 +3,9 @@ import LabCompose
 import LabFile
 import Processes
 
-/// Deploys a stack with the builds of this computer, and waits until all services run or have failed.
+/// Deploys a stack with the images built on the host, and waits until all services run or have failed.
 ///
-/// Each deployment closes the lab's network first. The `docker` client is that of a manager: this computer may have none, or one that reads other files.
+/// Each deployment closes the lab's network first. The `docker` client is that of a manager: the host may have none, or one that reads other files.
 public struct StackDeployment: Sendable {
     private let lab: Workspace
     private let stack: Stack
@@ -36,7 +36,7 @@ public struct StackDeployment: Sendable {
         return status
     }
 
-    /// Builds and loads the images of this computer, and says what a swarm ignores.
+    /// Builds and loads the host's images, and says what a swarm ignores.
     ///
     /// - Returns: the stack with these builds, for ``submit(_:on:anew:prunes:)``.
     package func prepare(on manager: String) async throws -> Stack {

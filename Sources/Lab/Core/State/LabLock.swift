@@ -21,12 +21,12 @@ public final class LabLock: Sendable {
     /// Takes a lock as soon as its owner releases it.
     ///
     /// - Parameters:
-    ///   - limit: the time after which the error of `lock` is thrown; nil for none.
+    ///   - limit: the time after which the error of `lock` is thrown.
     ///   - report: receives that error, twice a second.
     package static func waiting(
-        limit: Duration? = nil, report: (LabError) -> Void = { _ in }, for lock: () throws -> LabLock
+        limit: Duration, report: (LabError) -> Void = { _ in }, for lock: () throws -> LabLock
     ) async throws -> LabLock {
-        var polling = Polling(within: limit ?? .seconds(Int32.max), every: .milliseconds(50))
+        var polling = Polling(within: limit, every: .milliseconds(50))
         var attempts = 0
         while true {
             do { return try lock() } catch let error as LabError where !polling.hasExpired {

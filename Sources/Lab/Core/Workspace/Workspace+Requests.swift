@@ -12,9 +12,9 @@ extension Workspace {
             throw LabError("a third-party lesson can only request its own machines: use http://${machine.NAME.ip}/")
         }
         let host = match.2.lowercased()
-        let target = Allowance.port(host: host, number: match.3.flatMap { Int($0) } ?? (match.1 == "https" ? 443 : 80))
-        let addresses = try await machines().flatMap { [$0.reservedAddress].compactMap(\.self) + $0.furtherAddresses }
-        guard !addresses.contains(host), !allowed.contains(target) else { return }
-        throw LabError("a third-party lesson can only request its own machines. To permit this server, add --allow \(target)")
+        let port = match.3.flatMap { Int($0) } ?? (match.1 == "https" ? 443 : 80)
+        guard try await !machines().flatMap(\.allAddresses).contains(host), !allowed.names(host: host, port: port) else { return }
+        throw LabError(
+            "a third-party lesson can only request its own machines. To permit this server, add --allow \(host):\(port)")
     }
 }

@@ -66,11 +66,14 @@ public struct Workspace: Sendable {
         let state = try store.load(found.topology.name)
         let settings = try await LabSettings.resolve(flags, for: found, storedIn: state, on: fleet, events: events)
         try self.init(found, settings: settings, fleet: fleet, store: store, events: events)
+        isFresh = flags.isFresh
     }
 
     /// Locks the lab as soon as no other command uses it.
     public func waitForLock() async throws -> LabLock {
-        try await LabLock.waiting(report: { events(.note($0.description)) }, for: { try store.lock(name) })
+        // The user sees the report, and the other command may be a whole test suite.
+        try await LabLock.waiting(
+            limit: .seconds(24 * 3600), report: { events(.note($0.description)) }, for: { try store.lock(name) })
     }
 
     public var name: String { topology.name }

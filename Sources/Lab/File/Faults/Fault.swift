@@ -74,6 +74,9 @@ public struct Fault: Sendable {
         return connections.sparesOwnMachines && !rest.isEmpty ? rest : all
     }
 
+    /// True if one end of a connection is enough to keep the fault in force.
+    package var isEnforcedAtEitherEnd: Bool { kind is any DroppingFault }
+
     /// Returns true if the fault only concerns the connections of a machine to itself.
     public func isVoid(among all: [String]) -> Bool {
         guard let connections, connections.withoutConnections == nil else { return false }
@@ -158,4 +161,7 @@ public struct ActiveFault: Codable, Sendable, Equatable {
     public let end: Date
 
     public init(fault: Fault, end: Date) { (self.fault, self.end) = (fault, end) }
+
+    /// Identifies the fault in a machine's ``FaultRecord``. It stays the same when some of its machines are healed.
+    package var id: Int { Int(end.timeIntervalSince1970 * 1000) }
 }

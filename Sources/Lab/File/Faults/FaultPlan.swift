@@ -4,6 +4,8 @@ import Foundation
 package struct FaultPlan {
     /// A fault as the machine sees it.
     struct Effect {
+        /// The ``ActiveFault/id``.
+        let id: Int
         let kind: any FaultKind
         /// In seconds from now.
         let end: Int
@@ -50,7 +52,7 @@ package struct FaultPlan {
                 }
             }
             return Effect(
-                kind: fault.kind, end: Int(active.end.timeIntervalSince(now).rounded(.up)), isNamed: isNamed,
+                id: active.id, kind: fault.kind, end: Int(active.end.timeIntervalSince(now).rounded(.up)), isNamed: isNamed,
                 receivers: peers(fault.isOneWay ? outward : outward + inward),
                 senders: peers(fault.isOneWay ? inward : outward + inward))
         }.filter { $0.end > 0 }

@@ -30,6 +30,7 @@ package enum FaultProgram {
     package static func text(_ plan: FaultPlan?, call: String = #"main "$@""#) -> String {
         var rows = plan?.states.flatMap { end, state in state.values.map { ["\(end)"] + $0 } } ?? []
         for case .plan(let name, let value) in parts { if let plan { rows.append(["0", name, value(plan)]) } }
+        if let plan { rows.append(["0", "record", plan.effects.map { "\($0.id):\($0.end)" }.joined(separator: " ")]) }
         return """
             \(ShellScript([PackageResources.faults_sh] + kinds.map { $0.script }).text)
             PARTS=(\(ShellWord.quote(all: FaultPlan.State(effects: []).values.map { $0[0] })))

@@ -128,6 +128,11 @@ stop_llmnr() {
     systemctl try-restart systemd-resolved
 }
 
+# Lets the host see which faults this machine has (FaultRecord).
+begin_record() { # ID:SECONDS...
+    echo "$(<$FOLDER/begin) $1" >$FOLDER/record
+}
+
 begin() {
     local now row end=0
     ! is_cloud_image || stop_llmnr

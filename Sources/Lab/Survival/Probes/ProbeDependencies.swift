@@ -58,7 +58,7 @@ struct ProbeDependencies {
             let reason =
                 !working.contains(index)
                 ? "\(url) has not recovered from the short absence of another service"
-                : "\(url) \(answer) also while \(probe.service) is away: probe a page that needs it, "
+                : "\(url) \(answer) also while \(probe.service) is down: probe a page that needs it, "
                     + "and give a login as https://USER:PASSWORD@HOST/PATH or with --header"
             if let wish = probe.wish { throw LabError("--probe \(wish) shows nothing, because \(reason)") }
             result.blindSpots.append(.init(service: probe.service, reason: reason))

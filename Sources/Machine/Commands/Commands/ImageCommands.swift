@@ -17,7 +17,8 @@ enum ImageCommands {
             Verb(
                 "engine", usage: "Fetch a version of Docker in advance, and print the path of its archive",
                 description: "Argument is a value of --engine-version. The archive also works on an offline host.",
-                argumentsUsage: "version", run: engine),
+                argumentsUsage: "version",
+                flags: [.bool("trust", usage: "Download Docker's static archive even if its digest is unknown")], run: engine),
             Verb(
                 "system", usage: "Fetch a cloud image in advance, and print the path of its disk",
                 description: "Argument is a value of --system. The disk also works on an offline host.", argumentsUsage: "system",
@@ -65,7 +66,9 @@ enum ImageCommands {
             throw UsageError(output: session.invocation.help, message: "Error: Expected one version as an argument")
         }
         let source = try EngineSource(argument: session.names[0])
-        if let archive = try await EngineCache(store: session.machines.store).archive(for: source, log: Terminal.error) {
+        let cache = EngineCache(store: session.machines.store)
+        let isTrusted = session.invocation.flags.bool("trust")
+        if let archive = try await cache.archive(for: source, trustsDownload: isTrusted, log: Terminal.error) {
             Terminal.out(archive.path)
         } else {
             Terminal.error("The guest image contains Docker \(source).")

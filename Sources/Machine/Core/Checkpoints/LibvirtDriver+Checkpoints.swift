@@ -53,6 +53,7 @@ extension LibvirtDriver {
     /// Saves the memory to disk and stops the machine. Its next start continues from there.
     func suspend(_ connection: Connection) throws {
         try awaitMerge(connection)
+        try HostPlatform(of: host, connection).write(to: suspensionPlatformFile)
         try domain(connection)?.managedSave(running: true)
     }
 
@@ -63,17 +64,7 @@ extension LibvirtDriver {
         guard try domain.hasManagedSave else {
             throw MachineError.failed("\"\(name)\" is not suspended: \"\(Program.name) start \(name)\" starts it")
         }
-        try domain.start(paused: true)
-    }
-
-    /// The file with the changed memory of a checkpoint.
-    private func memoryFile(of checkpoint: String) -> URL {
-        store.folder(of: name).appending(path: "checkpoints/\(checkpoint).memory")
-    }
-
-    /// The folder with the copies that ``saveFiles(at:)`` makes.
-    static func savedFiles(of checkpoint: String, in folder: URL) -> URL {
-        folder.appending(path: "checkpoints/\(checkpoint).files")
+        try start(domain, paused: true, connection)
     }
 
     func beginCopy(for checkpoint: String, _ connection: Connection) throws -> MemoryCopy {
@@ -85,14 +76,14 @@ extension LibvirtDriver {
         // A machine that has booted since it was forked begins with zeros.
         let template = DomainXML.hasMemoryFile(xml) ? configuration.template : nil
         let base = try template.map { try pool.pageDigests(ofTemplate: $0) } ?? PageDigests()
-        return try MemoryCopy(of: domain, base: base, memoryBytes: bytes, to: memoryFile(of: checkpoint))
+        return try MemoryCopy(of: domain, base: base, memoryBytes: bytes, to: file(.memory, of: checkpoint))
     }
 
     /// Completes a checkpoint whose memory is saved.
     ///
     /// - Parameter xml: the domain at that instant.
     func record(_ checkpoint: String, xml: String, _ connection: Connection) throws {
-        let file = memoryFile(of: checkpoint).appendingPathExtension("xml")
+        let file = self.file(.memory, of: checkpoint).appendingPathExtension("xml")
         defer { try? FileManager.default.removeItem(at: file) }
         try Data(DomainXML.waitingForState(xml).utf8).writePrivately(to: file)
         try DiskPool.ensure(connection).pool.upload(
@@ -162,13 +153,14 @@ extension LibvirtDriver {
             // The next boot must use the new layers, too.
             _ = try connection.defineDomain(xml: withNewLayers(domain.xml(inactive: true)))
         }
+        try restoreFirmwareVariables(from: checkpoint, pool)
         switch restoresMemory ? saved.kind : .off {
         case .off: break
         case .whole:
             let definition = DomainXML.withoutMemoryFile(try resumed())
             try connection.restoreDomainPaused(from: saved.volume.path, xml: definition)
         case .changes:
-            let memory = try FileHandle(forReadingFrom: memoryFile(of: checkpoint))
+            let memory = try FileHandle(forReadingFrom: file(.memory, of: checkpoint))
             let domain = try connection.createDomain(xml: try resumed(), paused: true)
             do { try MigrationStream(domain: domain, leavesOutSharedMemory: false).load(from: memory) } catch {
                 try? domain.destroy()
@@ -183,9 +175,7 @@ extension LibvirtDriver {
         try awaitMerge(connection)
         guard let pool = try DiskPool.find(connection) else { return }
         for disk in disks { try pool.checkpoint(checkpoint, of: disk.name)?.volume.delete() }
-        try? FileManager.default.removeItem(at: mergedLayersFile(of: checkpoint))
-        try? FileManager.default.removeItem(at: memoryFile(of: checkpoint))
-        try? FileManager.default.removeItem(at: Self.savedFiles(of: checkpoint, in: store.folder(of: name)))
+        removeFiles(of: checkpoint)
         // The process that created the checkpoint may have been killed.
         if let domain = try domain(connection), try domain.isActive { try MemoryCopy.end(in: domain) }
         try removeUnusedLayers(connection)
@@ -197,9 +187,9 @@ extension LibvirtDriver {
             throw MachineError.failed("\"\(name)\" has no checkpoint \"\(checkpoint)\"")
         }
         guard saved.kind == .changes else { return saved }
-        guard FileManager.default.fileExists(atPath: memoryFile(of: checkpoint).path) else {
+        guard FileManager.default.fileExists(atPath: file(.memory, of: checkpoint).path) else {
             throw MachineError.failed(
-                "\(memoryFile(of: checkpoint).path) is missing: restore that file, or remove the checkpoint")
+                "\(file(.memory, of: checkpoint).path) is missing: restore that file, or remove the checkpoint")
         }
         return saved
     }

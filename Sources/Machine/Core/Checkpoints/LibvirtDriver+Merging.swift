@@ -3,7 +3,7 @@ import Libvirt
 import MachineHost
 import MachineModel
 
-/// Merges the layers that removed checkpoints have left. All methods block.
+/// Merges the layers that removed checkpoints have left. Methods that are not `async` block.
 ///
 /// Only QEMU may open the disks, so it does the work. A merge can be interrupted at any instant: it overwrites only blocks that are hidden
 /// by the layers above them, and those are deleted last.
@@ -11,24 +11,45 @@ extension LibvirtDriver {
     /// The most layers of a disk. libvirt starts no machine with more than 200, including the template and the guest image.
     private static let maxLayers = 190
 
+    /// The time after which a merge that makes no progress counts as stuck.
+    private static let stallTimeout = Duration.seconds(300)
+
     /// Merges what an active machine reads. Its other branches have to wait for a rewind to them.
-    func mergeLayers(_ connection: Connection) throws {
-        guard let domain = try domain(connection), try domain.isActive else { return }
+    func mergeLayers() async throws {
+        let merges = try await host.perform { [self] in try prepareMerges($0) }
+        for (disk, merge) in merges {
+            try await AppArmorProfile(domain: requireDomain(), host: host).permitMerge(of: diskName)
+            try await host.perform { [self] in try perform(merge, on: disk, requireDomain($0), $0) }
+        }
+        if !merges.isEmpty { try await host.perform { [self] in try removeUnusedLayers($0) } }
+    }
+
+    private func prepareMerges(_ connection: Connection) throws -> [(MachineDisk, LayerTree.Merge)] {
+        guard let domain = try domain(connection), try domain.isActive else { return [] }
         if try layerTree(of: disks[0], connection).isAboveSpareLayer {
             try snapshot(connection)
             try DiskPool.refresh(DiskPool.ensure(connection).pool)
         }
-        for disk in disks {
-            for merge in try layerTree(of: disk, connection).merges { try perform(merge, on: disk, domain, connection) }
-        }
-        try removeUnusedLayers(connection)
+        // If libvirtd crashed during a merge, the definition would still list the merged layer.
+        try forgetBackingChains(of: domain, connection)
+        return try disks.flatMap { disk in try layerTree(of: disk, connection).merges.map { (disk, $0) } }
     }
 
     /// Waits for a merge, also for that of a process that was killed. libvirt saves no machine meanwhile.
     func awaitMerge(_ connection: Connection) throws {
         guard let domain = try domain(connection), try domain.isActive else { return }
         for disk in disks {
-            while try domain.hasBlockJob(on: disk.target) { usleep(20_000) }
+            var last: (progress: UInt64?, deadline: SuspendingClock.Instant) = (nil, .now)
+            while let progress = try domain.blockJobProgress(on: disk.target) {
+                if progress != last.progress { last = (progress, .now + Self.stallTimeout) }
+                guard .now < last.deadline else {
+                    throw MachineError.timedOut(
+                        "merging the layers of \"\(name)\" has made no progress for \(Self.stallTimeout.components.seconds) s. Check the "
+                            + "host's disk, or cancel the merge: virsh -c \(host.uri) blockjob \(domainName) \(disk.target) --abort"
+                    )
+                }
+                usleep(20_000)
+            }
         }
     }
 
@@ -41,27 +62,29 @@ extension LibvirtDriver {
     /// Merges the layers of a machine that has too many. One that is off gets a QEMU for that time.
     ///
     /// - Throws: `MachineError.failed` if its checkpoints need them all.
-    func makeRoomForLayer(_ connection: Connection) throws {
-        let domain = try requireDomain(connection)
-        let isOff = try !domain.isActive && !domain.hasManagedSave
-        if isOff { try domain.startHalted() }
-        defer { if isOff { try? domain.destroy() } }
-        try mergeLayers(connection)
-        guard try hasTooManyLayers(connection) else { return }
+    func makeRoomForLayer() async throws {
+        let domain = try await requireDomain()
+        let isOff = try await host.perform { [self] connection in
+            guard try !domain.isActive, try !domain.hasManagedSave else { return false }
+            try forgetBackingChains(of: domain, connection)
+            try domain.startHalted()
+            return true
+        }
+        do { try await mergeLayers() } catch {
+            if isOff { try? await blocking { try domain.destroy() } }
+            throw error
+        }
+        if isOff { try await blocking { try domain.destroy() } }
+        guard try await host.perform(hasTooManyLayers) else { return }
         throw MachineError.failed(
             "the disk of \"\(name)\" has \(Self.maxLayers) layers for its checkpoints, and libvirt supports no more: remove some checkpoints"
         )
     }
 
-    /// The file that names the layers of a checkpoint that a merge has replaced. A volume could not be rewritten atomically.
-    func mergedLayersFile(of checkpoint: String) -> URL {
-        (folder ?? store.folder(of: name)).appending(path: "checkpoints/\(checkpoint).layers")
-    }
-
-    /// Returns the paths of those layers, by the targets of their disks.
+    /// Returns the paths of a checkpoint's layers that a merge has replaced, by the targets of their disks.
     func mergedLayers(of checkpoint: String) throws -> [String: String] {
         do {
-            return try JSONDecoder().decode([String: String].self, from: Data(contentsOf: mergedLayersFile(of: checkpoint)))
+            return try JSONDecoder().decode([String: String].self, from: Data(contentsOf: file(.layers, of: checkpoint)))
         } catch CocoaError.fileReadNoSuchFile {
             return [:]
         }
@@ -92,9 +115,7 @@ extension LibvirtDriver {
             guard try frozenLayer(of: disk, in: checkpoint, connection, pool) == merge.top else { continue }
             var layers = try mergedLayers(of: checkpoint.name)
             layers[disk.target] = merge.base
-            let file = mergedLayersFile(of: checkpoint.name)
-            try MachineStore.makeFolder(file.deletingLastPathComponent())
-            try JSONEncoder().encode(layers).writePrivately(to: file)
+            try write(JSONEncoder().encode(layers), as: .layers, of: checkpoint.name)
         }
     }
 }

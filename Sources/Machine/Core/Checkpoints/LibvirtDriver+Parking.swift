@@ -8,7 +8,7 @@ extension LibvirtDriver {
     /// Copies the files of the machine's folder, so that its keys and settings can return to a checkpoint together with the guest.
     func saveFiles(at checkpoint: String) throws {
         let folder = store.folder(of: name)
-        let copies = Self.savedFiles(of: checkpoint, in: folder)
+        let copies = CheckpointFile.files.url(of: checkpoint, in: folder)
         try MachineStore.makeFolder(copies)
         for file in try FileManager.default.contentsOfDirectory(atPath: folder.path) {
             let original = folder.appending(path: file)

@@ -2,6 +2,7 @@ import Basics
 import Foundation
 import Libvirt
 import MachineHost
+import MachineModel
 
 /// Saves machines as of one instant, and pauses them only briefly: their memory is copied while they run.
 ///
@@ -10,6 +11,9 @@ import MachineHost
 struct LiveCheckpoint {
     let name: String
     let machines: [LibvirtDriver]
+
+    /// Enough for 16 GiB of memory on a disk that writes 10 MB per second.
+    private static let copyTimeout = Duration.seconds(1800)
 
     /// Returns true if each page was sent once, or if one machine stands still already. The others would take that for its failure.
     static func shouldPause(_ phases: [MemoryCopy.Phase]) -> Bool { phases.contains(.paused) || !phases.contains(.firstRound) }
@@ -20,9 +24,14 @@ struct LiveCheckpoint {
         let copies = try await mapConcurrently(machines) { [name] machine in
             try await machine.host.perform { (machine: machine, memory: try machine.beginCopy(for: name, $0)) }
         }
+        var polling = Polling(within: Self.copyTimeout, every: .milliseconds(40))
         while try await !Self.shouldPause(mapConcurrently(copies) { copy in try await blocking { try copy.memory.phase() } }) {
             lastRunning = .now
-            try await Task.sleep(for: .milliseconds(40))
+            guard try await polling.next() else {
+                throw MachineError.timedOut(
+                    "copying the machines' memory took more than \(Self.copyTimeout.components.seconds) s: check the host's disk, and try again"
+                )
+            }
         }
         try Task.checkCancellation()
         try await mapConcurrently(machines) { machine in try await machine.host.perform { try machine.pauseUnlessPaused($0) } }

@@ -37,11 +37,13 @@ extension Machines {
             throw MachineError.alreadyRunning(driver.name)
         }
         for driver in drivers { try await driver.restoreNetwork() }
-        try await each(drivers) { driver, connection in
-            log("Resuming \"\(driver.name)\"...")
-            try driver.wakePaused(connection)
+        try await HostPlatform.explainingFailedRestore(from: drivers.map(\.savedSuspension)) {
+            try await each(drivers) { driver, connection in
+                log("Resuming \"\(driver.name)\"...")
+                try driver.wakePaused(connection)
+            }
+            try await resumeAll(drivers, log: log) { try await waitUntilUsable($0, log: log) }
         }
-        try await resumeAll(drivers, log: log) { try await waitUntilUsable($0, log: log) }
         for name in names { log("Machine \"\(name)\" was resumed.") }
     }
 
@@ -61,13 +63,13 @@ extension Machines {
             if try DiskPool.ensure(connection, refreshed: true).checkpoint(checkpoint, of: driver.diskName) != nil {
                 throw MachineError.failed("\"\(driver.name)\" already has a checkpoint \"\(checkpoint)\"")
             }
-            // An interrupted removal of this name may have left it.
-            try? FileManager.default.removeItem(at: driver.mergedLayersFile(of: checkpoint))
+            // An interrupted removal of this name may have left some.
+            driver.removeFiles(of: checkpoint)
             try driver.awaitMerge(connection)
         }
         for driver in drivers where try await driver.host.perform(driver.hasTooManyLayers) {
             try await driver.restoreNetwork()
-            try await driver.host.perform(driver.makeRoomForLayer)
+            try await driver.makeRoomForLayer()
         }
         var (running, stopped): ([LibvirtDriver], [LibvirtDriver]) = ([], [])
         for driver in drivers {
@@ -80,6 +82,10 @@ extension Machines {
         do {
             for driver in running { log("Saving \"\(driver.name)\"...") }
             await prepareRefresh(running)
+            try await each(running) { driver, connection in
+                try HostPlatform(of: driver.host, connection).write(to: driver.file(.platform, of: checkpoint))
+            }
+            try await each(drivers) { try $0.saveFirmwareVariables(in: checkpoint, $1) }
             try await each(stopped) { try $0.checkpointStopped(checkpoint, $1) }
             if running.allSatisfy({ TemplateBuilder.isPossible(uri: $0.host.uri) }) {
                 try await LiveCheckpoint(name: checkpoint, machines: running).create {
@@ -113,23 +119,30 @@ extension Machines {
         let drivers = try drivers(names)
         try await each(drivers) { try $0.requireCheckpoint(checkpoint, DiskPool.ensure($1, refreshed: true)) }
         for driver in drivers { try await driver.restoreNetwork() }
-        try await each(drivers) { driver, connection in
-            log("Rewinding \"\(driver.name)\"...")
-            try driver.rewind(to: checkpoint, connection)
+        let saved = drivers.map { driver in
+            HostPlatform.SavedMemory(
+                record: driver.file(.platform, of: checkpoint), host: driver.host,
+                remedy: "restart the machines, which boots them from the checkpoint's disks, and save a new checkpoint")
         }
-        var running: [LibvirtDriver] = []
-        for driver in drivers where try await driver.state() != .stopped { running.append(driver) }
-        try await resumeAll(running, log: log) {
-            try await waitUntilUsable($0, awaitsEngine: !unresponsive.contains($0.name), log: log)
+        try await HostPlatform.explainingFailedRestore(from: saved) {
+            try await each(drivers) { driver, connection in
+                log("Rewinding \"\(driver.name)\"...")
+                try driver.rewind(to: checkpoint, connection)
+            }
+            var running: [LibvirtDriver] = []
+            for driver in drivers where try await driver.state() != .stopped { running.append(driver) }
+            try await resumeAll(running, log: log) {
+                try await waitUntilUsable($0, awaitsEngine: !unresponsive.contains($0.name), log: log)
+            }
         }
     }
 
     /// Removes a checkpoint from all machines that have it, and merges its layers. A merge that fails only causes a warning.
     public func removeCheckpoint(_ checkpoint: String, of names: [String], log: @escaping Log) async throws {
         if let light = try lightCheckpoint(checkpoint, of: names) { return try await light.remove() }
-        try await each(drivers(names)) { driver, connection in
-            try driver.removeCheckpoint(checkpoint, connection)
-            do { try driver.mergeLayers(connection) } catch {
+        try await mapConcurrently(drivers(names)) { driver in
+            try await driver.host.perform { try driver.removeCheckpoint(checkpoint, $0) }
+            do { try await driver.mergeLayers() } catch {
                 log(LogLine.warning("the disk of \"\(driver.name)\" keeps the layer of a removed checkpoint: \(error)"))
             }
         }

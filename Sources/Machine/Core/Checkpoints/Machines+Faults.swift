@@ -14,6 +14,18 @@ extension Machines {
         if hasResumed, holds.isEmpty { try await driver.refreshGuest(log: log) }
     }
 
+    /// Returns the holds that libvirt has in force for a machine. A pause by the user counts, too.
+    public func holds(of name: String) async throws -> Set<Hold> {
+        let driver = try drivers([name])[0]
+        return try await driver.host.perform { connection in
+            guard let domain = try driver.domain(connection), try domain.isActive else { return [] }
+            var holds: Set<Hold> = []
+            if try domain.state().state == .paused { holds.insert(.pause) }
+            if DomainXML.hasDiskLimit(try domain.xml()) { holds.insert(.stall) }
+            return holds
+        }
+    }
+
     /// Cuts the power of a machine, returns its disks to a checkpoint, and boots it. The checkpoint remains.
     public func restore(_ name: String, from checkpoint: String, log: @escaping Log) async throws {
         let driver = try drivers([name])[0]

@@ -73,7 +73,7 @@ extension Machines {
             try Self.empty(folder, except: ["checkpoints", "config.json"])
             try Self.empty(
                 folder.appending(path: "checkpoints"),
-                except: checkpoints.flatMap { ["\($0).memory", "\($0).files", "\($0).layers"] })
+                except: checkpoints.flatMap { name in CheckpointFile.allCases.map { $0.name(in: name) } })
             return try await host.perform { try DiskPool.ensure($0).allocation(of: driver.diskName) }
         }
         try FileManager.default.moveItem(at: attachments, to: ParkingLot.attachments(in: entry))
@@ -118,7 +118,7 @@ extension Machines {
 
     private func stage(_ request: CreateRequest, from parked: URL, at checkpoint: String) async throws {
         let (files, staging) = (FileManager.default, store.stagingFolder(of: request.name))
-        let saved = LibvirtDriver.savedFiles(of: checkpoint, in: parked)
+        let saved = CheckpointFile.files.url(of: checkpoint, in: parked)
         let former = try HostConfiguration(contentsOf: saved.appending(path: "config.json"))
         // Another machine may have the address now, which the removal of this one must not release.
         var configuration = former

@@ -45,7 +45,7 @@ struct ClosedNetwork: Sendable {
             rules.provisioning[address] = try? JSONDecoder().decode(ProvisioningPermit.self, from: Data(contentsOf: file))
         }
         if policy.allowed.contains(.internet) || !rules.provisioning.isEmpty {
-            rules.routes = HostInterfaces.routes().map(\.destination)
+            rules.routes = HostInterfaces.routedBlocks()
         }
         return rules
     }
@@ -152,8 +152,10 @@ struct ClosedNetwork: Sendable {
             try await shell.run(#"printf '%s\n' "$1" | nft -f -"#, [rules.text], doing: "closing the network \"\(name)\"")
         } catch {
             try Task.checkCancellation()
+            let installation = PackageManager.installation(
+                of: "nftables libvirt-daemon-driver-lxc", fedora: "nftables libvirt-daemon-lxc")
             throw MachineError.failed(
-                "\(error)\nA closed network needs nftables and libvirt's LXC driver: sudo apt install nftables libvirt-daemon-driver-lxc. "
+                "\(error)\nA closed network needs nftables and libvirt's LXC driver: \(installation). "
                     + "With --allow all, the machines reach everything that this computer does.")
         }
         guard RuleProbe.verdict(on: rules) != .missing else {

@@ -8,8 +8,10 @@ enum NameLookup {
     /// Returns the IPv4 addresses of a name that machines should reach.
     ///
     /// - Throws: `MachineError.failed` if it has none that they could use.
-    static func addresses(of name: String) async throws -> [String] {
-        let lines = try await Command("getent", ["ahostsv4", name]).run().text.split(separator: "\n")
+    static func addresses(of name: String, timeout: Duration = .seconds(60)) async throws -> [String] {
+        var lookup = Command("getent", ["ahostsv4", name])
+        lookup.timeout = timeout
+        let lines = try await lookup.run().text.split(separator: "\n")
         let addresses = Set(lines.map { String($0.prefix { !$0.isWhitespace }) }).filter {
             IPv4Address($0)?.isHostAddress == true
         }

@@ -76,9 +76,9 @@ final class NetworkGuard: NameSource {
             }
             guard let rules = state.rules else { return .refused }
             let answer = NetworkNames(rules: rules).answer(question, from: client)
-            // Reports show these names, and offer them as options.
+            // Reports show these names, and offer them as options. Names like `_http._tcp.HOST` are not hosts.
             if answer == .noSuchName, question.type != .ptr, state.refused.count < Self.newNamesPerInterval,
-                let name = question.name.key,
+                let name = question.name.key, !name.hasPrefix("_"),
                 (try? Allowance("\(name):1")) == .port(host: name, number: 1)
             {
                 state.refused[name] = Date()

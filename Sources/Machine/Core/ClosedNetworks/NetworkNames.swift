@@ -8,10 +8,6 @@ import NameService
 struct NetworkNames {
     let rules: NetworkRules
 
-    /// Engines speak plain HTTP with a registry that has an address in 127.0.0.0/8. Connections to this one fail at once, so they
-    /// continue with ``NetworkRules/registryAddress``.
-    private static let insecureMarker = "127.255.255.255"
-
     func answer(_ question: Question, from client: IPv4Address) -> NameAnswer {
         guard let name = question.name.key else { return .noSuchName }
         let permit = rules.provisioning[client.description]
@@ -24,7 +20,7 @@ struct NetworkNames {
         // Images from a private registry come through the host even during provisioning, and so do those of a running stack.
         let isDirect = permit?.coversContainers == true && ForeignRegistry.wellKnown.contains(name)
         if addresses.isEmpty, !isDirect, !rules.policy.allowed.contains(.internet), rules.policy.registryNames.contains(name) {
-            addresses = [NetworkRules.registryAddress, Self.insecureMarker]
+            addresses = RegistryAddresses.all
         }
         guard addresses.isEmpty else {
             let records = addresses.compactMap { IPv4Address($0) }.map { Record(question.name, .a($0), timeToLive: 0) }

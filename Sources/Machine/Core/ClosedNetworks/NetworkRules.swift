@@ -18,8 +18,6 @@ struct NetworkRules: Sendable {
 
     /// The port of the guard's name server, which takes the place of port 53.
     static let namePort = 27353
-    /// The address of all registries besides Docker Hub, from the range for benchmarks (RFC 2544). It leads to our own registry.
-    static let registryAddress = "198.18.255.254"
     /// The seconds for which the set `refused` remembers a destination.
     static let memory = 86400
 
@@ -94,8 +92,8 @@ struct NetworkRules: Sendable {
     }
 
     /// Compares the destination as the machine has named it, before a Docker on the host translates a published port.
-    private static func accept(_ address: String, port: Int) -> String {
-        "meta l4proto { tcp, udp } ct original ip daddr \(address) ct original proto-dst \(port) accept"
+    private static func accept(_ address: String, port: Int?) -> String {
+        "meta l4proto { tcp, udp } ct original ip daddr \(address)\(port.map { " ct original proto-dst \($0)" } ?? "") accept"
     }
 
     /// Returns each permit with the condition that matches its packets.
@@ -164,7 +162,7 @@ struct NetworkRules: Sendable {
             }
             chain images {
                 type nat hook prerouting priority -110
-                iif \(bridge) ip daddr \(Self.registryAddress) meta l4proto tcp dnat ip to \(gateway):\(ImageOrder.publicFirst.port)
+                iif \(bridge) ip daddr \(RegistryAddresses.redirected) meta l4proto tcp dnat ip to \(gateway):\(ImageOrder.publicFirst.port)
             }
             """
     }

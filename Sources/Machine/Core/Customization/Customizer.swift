@@ -202,6 +202,8 @@ extension Machine {
         }
         try await requireRunning()
         let archive = try await EngineCache(store: store).archive(for: source, log: log)
+        // Newer engines need more entries than a stored machine may have.
+        try await Provisioner(machine: self, log: { _ in }).updateEngineLists()
         log("Installing Docker \(source)...")
         let version = try await Customizer(machine: self, log: log).installEngine(archive)
         try await Provisioner(machine: self, log: log).waitForEngine()

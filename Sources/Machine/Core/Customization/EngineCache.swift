@@ -10,21 +10,28 @@ public struct EngineCache: Sendable {
 
     public init(store: MachineStore) { folder = store.cache.appending(path: "engines") }
 
+    /// Checks that this host has a way to get an engine, without using the network.
+    ///
+    /// - Throws: `MachineError.failed` with the command that solves it.
+    public func check(_ source: EngineSource) throws {
+        guard let (archive, _) = try plan(for: source, trustsDownload: false),
+            !FileManager.default.fileExists(atPath: archive.path)
+        else { return }
+        switch source.origin {
+        case .debian where Self.canFetchDebianPackages, .image, .file, .download: return
+        case .debian(_, let version), .release(let version):
+            guard EngineRelease(version)?.sha256 == nil else { return }
+            throw MachineError.failed("cannot get Docker \(source): \(Self.missingDigest(of: source))")
+        }
+    }
+
     /// Returns the archive of an engine; nil for that of the guest image. Concurrent processes fetch it only once.
     ///
+    /// - Parameter trustsDownload: accepts Docker's static archive even if its digest is unknown.
     /// - Throws: `MachineError.failed` if the source cannot be had, or has no engine for this processor.
-    public func archive(for source: EngineSource, log: Log) async throws -> URL? {
-        let (name, arguments): (String, [String])
-        switch source.origin {
-        case .image: return nil
-        case .debian(let suite, let version):
-            let series = version.split(separator: ".").prefix(2).joined(separator: ".")
-            (name, arguments) = (series, ["debian", suite, series] + (try Self.download(version)))
-        case .release(let version): (name, arguments) = (version, ["download"] + (try Self.download(version)))
-        case .file(let path): (name, arguments) = (try Self.fingerprint(of: path), ["file", path])
-        case .download(let url, let sha256): (name, arguments) = (String(sha256.prefix(24)), ["download", url, sha256])
-        }
-        let archive = folder.appending(path: "docker-\(name).tar")
+    public func archive(for source: EngineSource, trustsDownload: Bool = false, log: Log) async throws -> URL? {
+        guard let (archive, arguments) = try plan(for: source, trustsDownload: trustsDownload) else { return nil }
+        if !trustsDownload { try check(source) }
         if FileManager.default.fileExists(atPath: archive.path) { return archive }
         let lock = try await FileLock.acquire(folder.appending(path: ".lock"))
         defer { withExtendedLifetime(lock) {} }
@@ -38,6 +45,7 @@ public struct EngineCache: Sendable {
         let script = ShellScript([PackageResources.download_sh, PackageResources.fetch_engine_sh])
         var fetch = Command("bash", ["-c", script.text, "bash"] + arguments)
         fetch.directory = work
+        fetch.environment["NO_DIGEST"] = Self.missingDigest(of: source)
         let result = try await fetch.run()
         guard result.succeeded else {
             let reason = result.errorText.trimmingCharacters(in: .whitespacesAndNewlines).suffix(1000)
@@ -52,12 +60,37 @@ public struct EngineCache: Sendable {
         return archive
     }
 
+    /// Returns the place of an engine in the cache, and the arguments of `fetch-engine.sh`; nil for the engine of the guest image.
+    private func plan(for source: EngineSource, trustsDownload: Bool) throws -> (archive: URL, arguments: [String])? {
+        func archive(_ name: String) -> URL { folder.appending(path: "docker-\(name).tar") }
+        switch source.origin {
+        case .image: return nil
+        case .debian(let suite, let version):
+            let series = version.split(separator: ".").prefix(2).joined(separator: ".")
+            return (archive(series), ["debian", suite, series] + (try Self.download(version, isTrusted: trustsDownload)))
+        case .release(let version):
+            return (archive(version), ["download"] + (try Self.download(version, isTrusted: trustsDownload)))
+        case .file(let path): return (archive(try Self.fingerprint(of: path)), ["file", path])
+        case .download(let url, let sha256): return (archive(String(sha256.prefix(24))), ["download", url, sha256])
+        }
+    }
+
+    private static var canFetchDebianPackages: Bool {
+        Command.path(of: "apt-get") != nil
+            && FileManager.default.isReadableFile(atPath: "/usr/share/keyrings/debian-archive-keyring.gpg")
+    }
+
+    private static func missingDigest(of source: EngineSource) -> String {
+        "this build has no digest to verify Docker's static archive. To download it anyway, relying on HTTPS alone, run: "
+            + "\(Program.name) image engine --trust \(ShellWord.quote(source.description))"
+    }
+
     /// Returns the address and the digest of a version's static archive, for `fetch-engine.sh`.
-    private static func download(_ version: String) throws -> [String] {
+    private static func download(_ version: String, isTrusted: Bool) throws -> [String] {
         guard let release = EngineRelease(version) else {
             throw MachineError.failed("Docker has no archive of version \(version) for this processor: give the path of one")
         }
-        return [release.url, release.sha256 ?? ""]
+        return [release.url, release.sha256 ?? (isTrusted ? "any" : "")]
     }
 
     private static func checkPrograms(in folder: URL, of source: EngineSource) throws {

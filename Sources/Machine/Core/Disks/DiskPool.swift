@@ -147,6 +147,14 @@ struct DiskPool: Sendable {
             "\(Self.seedName(machine)) is missing from the storage pool \"\(Self.name)\": create the machine again")
     }
 
+    /// The path of a machine's UEFI variables. libvirt creates the file at the first start, and it is removed with the further disks.
+    func nvramPath(of machine: String) throws -> String {
+        guard let folder = try pool.targetPath else { throw Self.notAFolder }
+        return "\(folder)/\(Self.nvramName(machine))"
+    }
+
+    static func nvramName(_ machine: String) -> String { "\(machine)+nvram.fd" }
+
     /// Capacity of a base image's disk, in bytes.
     func capacity(ofBase digest: String) throws -> UInt64 {
         try pool.volume(named: Self.basePrefix(digest) + ".qcow2")?.info.capacity ?? 0

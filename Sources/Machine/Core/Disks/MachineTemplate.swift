@@ -17,6 +17,8 @@ public struct MachineTemplate: Codable, Sendable, Equatable {
     public var swarmdDigest: String?
     /// The engine's `daemon.json`; nil if the release that built the template wrote none.
     var daemonFile: String?
+    /// The ``TemplateRecipe/hypervisor``; nil if the release that built the template recorded none.
+    var hypervisor: String?
     public var created: Date
     /// Hexadecimal SHA-256 of the state file.
     var stateDigest: String
@@ -30,10 +32,14 @@ public struct MachineTemplate: Codable, Sendable, Equatable {
     public internal(set) var users: [String] = []
 
     enum CodingKeys: String, CodingKey {
-        case digest, image, memoryMiB, cpus, sharesMemory, daemonFile, created, stateDigest, diskModified, memoryModified,
+        case digest, image, memoryMiB, cpus, sharesMemory, daemonFile, hypervisor, created, stateDigest, diskModified,
+            memoryModified,
             stateModified
         case swarmdDigest = "swarmd"
     }
+
+    /// Returns true if no machine uses this template, and a newer one shows that the hypervisor has changed since.
+    func isOutdated(by newer: MachineTemplate) -> Bool { users.isEmpty && hypervisor != nil && hypervisor != newer.hypervisor }
 
     /// False if `SWARMLAB_TEMPLATE_MEMORY=copied` disables shared memory.
     static var mayShareMemory: Bool {

@@ -38,7 +38,7 @@ public struct SystemCache: Sendable {
         }.sorted { $0.created > $1.created }
     }
 
-    /// Returns an image that a BIOS can boot. Concurrent processes fetch it only once.
+    /// Returns an image that can boot. Concurrent processes fetch it only once.
     ///
     /// - Throws: `MachineError.failed` if the source cannot be had, or is no such image.
     public func image(for source: SystemSource, log: @escaping Log) async throws -> Image {
@@ -71,13 +71,10 @@ public struct SystemCache: Sendable {
 
     /// Checks the image of a source that is a file, without adding it.
     ///
-    /// - Throws: `MachineError.failed` if a BIOS cannot boot it.
+    /// - Throws: `MachineError.failed` if it cannot boot.
     public static func check(_ source: SystemSource) async throws {
         guard let path = source.path else { return }
-        let work = FileManager.default.temporaryDirectory.appending(path: "system-\(UUID().uuidString)")
-        try MachineStore.makeFolder(work)
-        defer { try? FileManager.default.removeItem(at: work) }
-        do { try await SystemDisk(URL(filePath: path)).check(work: work) } catch { throw refusal(of: source, error) }
+        do { try await SystemDisk(URL(filePath: path)).check() } catch { throw refusal(of: source, error) }
     }
 
     private static func refusal(of source: SystemSource, _ reason: any Error) -> MachineError {
@@ -145,7 +142,7 @@ public struct SystemCache: Sendable {
         try MachineStore.makeFolder(work)
         defer { try? FileManager.default.removeItem(at: work) }
         let disk = try SystemDisk(original)
-        try await disk.check(work: work)
+        try await disk.check()
         if disk.format == .raw {
             log("Converting \(source) to qcow2, once...")
             let converted = work.appending(path: "disk")

@@ -1,4 +1,5 @@
 import Foundation
+import MachineHost
 import MachineModel
 import Processes
 
@@ -39,9 +40,8 @@ struct SystemDisk {
             "it is not a disk in the format qcow2 or raw. qemu-img convert -O qcow2 converts those of other hypervisors")
     }
 
-    /// - Parameter work: a private folder for temporary files.
-    /// - Throws: `MachineError.failed` with a sentence about "it", if the disk is damaged, or if a BIOS cannot boot it.
-    func check(work: URL) async throws {
+    /// - Throws: `MachineError.failed` with a sentence about "it", if the disk is damaged or cannot boot.
+    func check() async throws {
         if format == .qcow2 {
             let result = try await Command("qemu-img", ["check", "-q", "-f", "qcow2", file.path]).run()
             // Status 3 is for clusters that are only wasted.
@@ -49,30 +49,31 @@ struct SystemDisk {
                 throw MachineError.failed("it is damaged or incomplete: get it again. \(result.errorText.prefix { $0 != "\n" })")
             }
         }
-        let start = try await read(mebibytes: 0..<1, work: work)
-        guard start.prefix(440).allSatisfy({ $0 == 0 }) else { return }
-        var loaders = Data()
-        if let place = Self.firmwarePartition(in: Array(start)) {
-            loaders = try await read(mebibytes: place..<place + 16, work: work)
+        _ = try await firmware()
+    }
+
+    /// Returns the firmware that boots the disk. A BIOS is preferred, because it starts faster and every host has one.
+    ///
+    /// - Throws: `MachineError.failed` with a sentence about "it", if none does.
+    func firmware() async throws -> Firmware {
+        let layout = BootLayout(diskStart: Array(try await read(mebibytes: 0..<1)))
+        guard !layout.hasBIOSLoader else { return .bios }
+        guard let start = layout.efiPartitionStart else {
+            throw MachineError.failed("it has no boot loader for a BIOS or UEFI: get the publisher's generic image for x86-64")
         }
-        func has(_ names: String...) -> Bool { names.contains { loaders.range(of: Data($0.utf8)) != nil } }
-        if !has("BOOTX64 EFI"), has("BOOTAA64EFI", "BOOTARM EFI", "BOOTRI~1EFI") {
+        // FAT keeps the names of the default loaders in this form.
+        let files = try await read(mebibytes: start >> 20..<start >> 20 + 16)
+        func has(_ names: String...) -> Bool { names.contains { files.range(of: Data($0.utf8)) != nil } }
+        guard has("BOOTX64 EFI") || !has("BOOTAA64EFI", "BOOTARM EFI", "BOOTRI~1EFI") else {
             throw MachineError.failed("it is for another processor: get the image for x86-64, which is also called amd64")
         }
-        let cause = has("BOOTX64 EFI") ? "it boots only with UEFI" : "it has no boot loader for a BIOS"
-        throw MachineError.failed("\(cause), but machines have a BIOS: get the publisher's generic image for x86-64")
+        return .uefi
     }
 
-    /// Returns the mebibyte in which the EFI system partition begins, from the table that UEFI calls GPT.
-    private static func firmwarePartition(in start: [UInt8]) -> Int? {
-        guard start.count >= 17408, start[512...].starts(with: "EFI PART".utf8) else { return nil }
-        let type: [UInt8] = [0x28, 0x73, 0x2A, 0xC1, 0x1F, 0xF8, 0xD2, 0x11]
-        return stride(from: 1024, to: 17408, by: 128).first { start[$0...].starts(with: type) }.map { entry in
-            start[entry + 32..<entry + 36].reversed().reduce(0) { $0 << 8 | Int($1) } >> 11
-        }
-    }
-
-    private func read(mebibytes range: Range<Int>, work: URL) async throws -> Data {
+    private func read(mebibytes range: Range<Int>) async throws -> Data {
+        let work = FileManager.default.temporaryDirectory.appending(path: "system-\(UUID().uuidString)")
+        try MachineStore.makeFolder(work)
+        defer { try? FileManager.default.removeItem(at: work) }
         let part = work.appending(path: "part")
         // qemu-img counts the blocks that it skips.
         let words = ["bs=1M", "skip=\(range.lowerBound)", "count=\(range.upperBound)", "if=\(file.path)", "of=\(part.path)"]

@@ -60,11 +60,8 @@ struct TestMachines: Sendable {
 
     /// The address of Docker Hub, as a port beyond this computer; nil if its name is unknown here.
     private func upstream() async -> NetworkProbe.Target? {
-        guard let address = try? URLComponents(string: RegistrySettings(store: machines.store).upstream), let name = address.host,
-            let host = try? await NameLookup.addresses(of: name).first,
-            !HostInterfaces.subnets().contains(where: { $0.gateway.description == host })
-        else { return nil }
-        return NetworkProbe.Target(host: host, port: address.port ?? (address.scheme == "http" ? 80 : 443))
+        guard let (host, port) = try? RegistrySettings(store: machines.store).hostAndPort else { return nil }
+        return await NetworkProbe.outsideTarget(host: host, port: port)
     }
 
     private func removeMachines() async {

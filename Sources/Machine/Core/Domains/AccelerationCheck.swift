@@ -110,12 +110,7 @@ struct AccelerationCheck: Sendable {
 
     /// Identifies this host's kernel, processor and microcode, on which a guest's features depend under KVM.
     static var kernelAndProcessor: String {
-        let kernel = (try? String(contentsOfFile: "/proc/sys/kernel/osrelease", encoding: .utf8)) ?? "-"
-        let processor = (try? String(contentsOfFile: "/proc/cpuinfo", encoding: .utf8)) ?? ""
-        let values = ["model name", "microcode"].map { name in
-            let line = processor.split(separator: "\n").first { $0.hasPrefix(name) }
-            return line?.split(separator: ":").last.map { $0.trimmingCharacters(in: .whitespaces) } ?? "-"
-        }
-        return "kernel \(kernel.trimmingCharacters(in: .whitespacesAndNewlines)) cpu \(values[0]) microcode \(values[1])"
+        let host = HostPlatform.local
+        return "kernel \(host.kernel ?? "-") cpu \(host.processor ?? "-") microcode \(host.microcode ?? "-")"
     }
 }

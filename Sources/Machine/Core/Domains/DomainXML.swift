@@ -36,6 +36,8 @@ struct DomainXML: Sendable {
     var cards: [Card] = []
     /// The path of the disk for cloud-init.
     var seed: String?
+    /// The path of the UEFI variables; nil boots with a BIOS.
+    var nvram: String?
     /// True if this QEMU emulates `cmpxchg16b` correctly.
     var hasCorrectSwap = false
 
@@ -108,9 +110,9 @@ struct DomainXML: Sendable {
           </metadata>
           <memory unit='MiB'>\(memoryMiB)</memory>
           <vcpu>\(cpus)</vcpu>
-          <os>
+          <os\(nvram == nil ? "" : " firmware='efi'")>
             <type arch='\(architecture.rawValue)' machine='\(architecture.board)'>hvm</type>
-            \(base.map(directBoot) ?? "<boot dev='hd'/>")
+            \(base.map(directBoot) ?? "<boot dev='hd'/>")\(nvram.map(Self.uefi) ?? "")
           </os>
           <features>\(Self.firmware(architecture))\(hardwareAcceleration ? "" : Self.translation)</features>
           \(hardwareAcceleration ? "<cpu mode='host-passthrough'/>" : emulatedProcessor)
@@ -147,6 +149,11 @@ struct DomainXML: Sendable {
             <initrd>\(XMLText.escape(base.initrd))</initrd>
             <cmdline>\(XMLText.escape(base.commandLine + kernelParameters))</cmdline>
         """
+    }
+
+    /// libvirt finds the host's OVMF. Without Secure Boot, unsigned boot loaders and kernel modules work.
+    private static func uefi(nvram: String) -> String {
+        "<firmware><feature enabled='no' name='secure-boot'/></firmware><nvram>\(XMLText.escape(nvram))</nvram>"
     }
 
     /// The seed is the last disk, so that further disks begin at `vdb` in the guest. The GRUB of Debian's images resets a machine that
@@ -286,6 +293,19 @@ extension DomainXML {
         return disk.documentText ?? xml
     }
 
+    /// Returns the XML without the backing chains that libvirt has recorded; nil if it has none.
+    static func withoutBackingChains(_ xml: String) -> String? {
+        guard let reader = XMLReader(xml) else { return nil }
+        let chains = reader.elements(at: "/domain/devices/disk/backingStore[source]")
+        guard !chains.isEmpty else { return nil }
+        for chain in chains { chain.remove() }
+        return reader.documentText
+    }
+
+    static func hasDiskLimit(_ xml: String) -> Bool {
+        XMLReader(xml)?.text(at: "/domain/devices/disk/iotune/total_bytes_sec") != nil
+    }
+
     static func memoryBytes(in xml: String) -> Int? {
         XMLReader(xml)?.text(at: "/domain/memory[@unit='KiB']").flatMap { Int($0) }.map { $0 << 10 }
     }
@@ -336,6 +356,15 @@ extension DomainXML {
 }
 
 extension Connection {
+    /// True if libvirt has found UEFI firmware for virtual machines. Blocks.
+    var hasUEFI: Bool {
+        get throws {
+            let capabilities = try domainCapabilities(arch: Architecture.host.rawValue, machine: Architecture.host.board)
+            return XMLReader(capabilities)?.texts(at: "/domainCapabilities/os/enum[@name='firmware']/value").contains("efi")
+                == true
+        }
+    }
+
     /// True from QEMU 8.0 on, which emulates `cmpxchg16b` correctly. Blocks.
     var emulatesSwapCorrectly: Bool { get throws { try hypervisorVersion.major >= 8 } }
 }

@@ -28,7 +28,7 @@ struct ContainerDriver: DomainDriver {
         try await restoreNetwork()
         let known: Domain? = try await host.perform { [self] in try domain($0) }
         let machine = if let known { try await updated(known) } else { try await define() }
-        try await start(machine, log: log)
+        try await start(log: log) { _ in machine }
     }
 
     func stop(log: @escaping Log) async throws {
@@ -39,16 +39,7 @@ struct ContainerDriver: DomainDriver {
         try await waitUntilOff(domain)
     }
 
-    /// libvirt sometimes loses its connection to the process that supervises a container. It then misses the container's end, and
-    /// reports it as running until it is destroyed.
-    func hasShutDown(_ domain: Domain) throws -> Bool {
-        // The ID of a container is that of its supervisor, which a client in another PID namespace does not see either.
-        if let supervisor = try domain.id.flatMap(pid_t.init(exactly:)), getpgid(supervisor) < 0, try !domain.hasInit {
-            // Fails if libvirt has noticed the end meanwhile.
-            try? domain.destroy()
-        }
-        return try !domain.isActive
-    }
+    func hasShutDown(_ domain: Domain) throws -> Bool { try ContainerMonitor.hasExited(domain) }
 
     /// libvirt lets programs shut down, and other machines would see them close their connections. After a power failure, there is
     /// only silence. So the network cards go first.
@@ -117,13 +108,7 @@ struct ContainerDriver: DomainDriver {
     }
 
     /// The command that shows the end of libvirt's log of the container.
-    var logCommand: String { "sudo tail /var/log/libvirt/lxc/\(domainName).log" }
-
-    /// Returns true if the container is off, although its start has reported no error.
-    func hasEndedSilently() async -> Bool {
-        guard (try? await state()) == .stopped else { return false }
-        return await consoleTail() == nil
-    }
+    private var logCommand: String { "sudo tail /var/log/libvirt/lxc/\(domainName).log" }
 
     func shell() async throws -> any GuestShell { SSHShell(client: client) }
 
@@ -168,14 +153,17 @@ struct ContainerDriver: DomainDriver {
             if let swarmd { try SharedSwarmd(digest: swarmd.digest, pool: pool).ensure(swarmd.binary, connection) }
         }
         lock.release()
-        try await host.perform { [self] in try folder($0).create($0, identity, swarmd: swarmd, work: work) }
-        if let layer {
-            let paths = try await host.perform { [self] in [try DiskPool.ensure($0).path(of: layer), try folder($0).path] }
-            try await HostShell(host: host).run(
-                #"cp -a --reflink=auto "$1" "$2/layer""#, paths, doing: "copying layer \(layer.digest)")
+        try await start(log: log) { isRetry in
+            // An interrupted first start may have used up the copy of the layer.
+            if isRetry { try await removeFiles() }
+            try await host.perform { [self] in try folder($0).create($0, identity, swarmd: swarmd, work: work) }
+            if let layer {
+                let paths = try await host.perform { [self] in [try DiskPool.ensure($0).path(of: layer), try folder($0).path] }
+                try await HostShell(host: host).run(
+                    #"cp -a --reflink=auto "$1" "$2/layer""#, paths, doing: "copying layer \(layer.digest)")
+            }
+            return try await define(image: image)
         }
-        let domain = try await define(image: image)
-        try await start(domain, log: log)
     }
 
     /// Gives the domain of a former release the present first program, and leaves everything else as it is.
@@ -186,16 +174,25 @@ struct ContainerDriver: DomainDriver {
         }
     }
 
-    private func start(_ domain: Domain, log: @escaping Log) async throws {
-        try await HostKernel.prepare(for: configuration.orchestrator ?? .engine, host: host, store: store, log: log)
-        do { try await blocking { try domain.start() } } catch let error as LibvirtError
-            where error.message.contains(ContainerFolder.initialization.prefix(20))
-        {
+    /// - Parameter prepare: returns the domain, ready for an attempt to start it.
+    private func start(log: @escaping Log, prepare: (_ isRetry: Bool) async throws -> Domain) async throws {
+        do {
+            let started = try await ContainerMonitor.start { isRetry in
+                let domain = try await prepare(isRetry)
+                try await HostKernel.prepare(for: configuration.orchestrator ?? .engine, host: host, store: store, log: log)
+                try await blocking { try domain.start() }
+                return domain
+            }
+            try await raiseMTUs(of: started)
+        } catch is ContainerMonitor.ImmediateExit {
+            let reason =
+                await consoleTail() ?? "It printed nothing. If the host is overloaded, try again; otherwise see: \(logCommand)"
+            throw MachineError.failed("\"\(name)\" exited right after each attempt to start it.\n\(reason)")
+        } catch let error as LibvirtError where error.message.contains(ContainerFolder.initialization.prefix(20)) {
             // libvirt quotes the beginning of its log, which is this program's script, not the reason.
             throw MachineError.failed(
                 "libvirt could not start the container of \"\(name)\". Its log has the reason: \(logCommand)")
         }
-        try await raiseMTUs(of: domain)
     }
 
     /// libvirt leaves this computer's end of each card at an MTU of 1500.

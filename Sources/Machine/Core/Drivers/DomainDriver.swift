@@ -101,7 +101,7 @@ extension DomainDriver {
             guard let domain = try domain(connection) else { return }
             do {
                 if try domain.isActive { try cutPower(of: domain) }
-                if try domain.isPersistent { try domain.undefine(configuration.isContainer ? [] : .everything) }
+                if try domain.isPersistent { try domain.undefine(configuration.isContainer ? [] : .everythingButNVRAM) }
             } catch {
                 guard attempt < 25 else { throw error }
             }

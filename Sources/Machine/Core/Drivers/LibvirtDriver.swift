@@ -25,12 +25,13 @@ struct LibvirtDriver: DomainDriver {
         try await restoreNetwork()
         let known: Domain? = try await host.perform { [self] in try domain($0) }
         let machine = if let known, try await !lacksSwarmd(known) { known } else { try await define() }
-        let saved = try await blocking {
-            let saved = try machine.hasManagedSave
-            try machine.start()
-            return saved
+        if try await blocking({ try machine.hasManagedSave }) {
+            return try await HostPlatform.explainingFailedRestore(from: [savedSuspension]) {
+                try await host.perform { [self] in try start(machine, $0) }
+                try await refreshGuest(log: log)
+            }
         }
-        if saved { return try await refreshGuest(log: log) }
+        try await host.perform { [self] in try start(machine, $0) }
         if configuration.system == nil { try await waitForAgent() } else { try await waitForLogin(log: log) }
     }
 
@@ -77,6 +78,33 @@ struct LibvirtDriver: DomainDriver {
 
     // MARK: - Parts
 
+    /// Starts the domain, from its saved memory if it has some. Blocks.
+    func start(_ domain: Domain, paused: Bool = false, _ connection: Connection) throws {
+        let isSaved = try domain.hasManagedSave
+        if !isSaved { try forgetBackingChains(of: domain, connection) }
+        try domain.start(paused: paused)
+        // Saved memory includes the disk limit of a stall, which nothing would end any more.
+        if isSaved, DomainXML.hasDiskLimit(try domain.xml()) {
+            for disk in disks { try domain.throttle(disk.target, to: nil) }
+        }
+    }
+
+    /// Removes libvirt's record of the backing chains from the definition. It then reads them from the layers, which are always
+    /// current. Blocks.
+    func forgetBackingChains(of domain: Domain, _ connection: Connection) throws {
+        guard let definition = DomainXML.withoutBackingChains(try domain.xml(inactive: true)) else { return }
+        _ = try connection.defineDomain(xml: definition)
+    }
+
+    /// The file with the ``HostPlatform`` of the machine's last suspension.
+    var suspensionPlatformFile: URL { store.folder(of: name).appending(path: "suspended.platform") }
+
+    var savedSuspension: HostPlatform.SavedMemory {
+        HostPlatform.SavedMemory(
+            record: suspensionPlatformFile, host: host,
+            remedy: "discard the memory with \"virsh -c \(host.uri) managedsave-remove \(domainName)\" and restart the machine")
+    }
+
     /// The owner of the machine's volumes in ``DiskPool``, apart from its console log.
     var diskName: String { configuration.diskName ?? domainName }
 
@@ -99,6 +127,7 @@ struct LibvirtDriver: DomainDriver {
             disks: Array(paths.dropFirst()),
             cards: privateNetworks.map { .init(network: $0.name, mac: $0.card.mac, mtu: $0.card.mtu) },
             seed: base == nil ? try pool.seed(of: diskName) : nil,
+            nvram: configuration.system?.firmware == .uefi ? try pool.nvramPath(of: diskName) : nil,
             hasCorrectSwap: try base == nil && connection.emulatesSwapCorrectly)
     }
 

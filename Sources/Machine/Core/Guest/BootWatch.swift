@@ -24,6 +24,12 @@ struct BootWatch {
         if text != console { (console, lastSign) = (text, now) }
         hasSeenCloudInit = hasSeenCloudInit || text.lowercased().contains("cloud-init")
         if text.contains("CPU does not support x86-64-v2") { return Self.level2 }
+        if text.contains("CPU does not support x86-64-v3") {
+            return "needs a CPU with AVX2 (x86-64-v3): choose an earlier release of the system, or another host"
+        }
+        if text.contains("No bootable option or device was found") || text.contains("UEFI Interactive Shell") {
+            return #"found no UEFI boot loader: use an image that has \EFI\BOOT\BOOTX64.EFI"#
+        }
         if text.contains("Kernel panic - not syncing") { return "has crashed while it was booting" }
         guard let lastSign, now - lastSign >= Self.patience else { return nil }
         if ["grub rescue>", "(initramfs)", "emergency mode"].contains(where: text.contains) {

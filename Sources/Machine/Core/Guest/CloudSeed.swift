@@ -21,6 +21,7 @@ struct CloudSeed {
         let hook = ShellScript(PackageResources.first_boot_sh).text(with: [
             configuration.sshUser, publicKey.trimmingCharacters(in: .whitespacesAndNewlines),
             ProvisioningScript.hostsLine(name, address: configuration.ipAddress), "\(configuration.disks?.count ?? 0)",
+            ([configuration.macAddress ?? ""] + (configuration.cards ?? []).map(\.mac)).joined(separator: " "),
         ])
         return [
             "meta-data": try json(["instance-id": configuration.domainUUID ?? name, "local-hostname": name]),

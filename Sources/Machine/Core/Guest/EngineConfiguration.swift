@@ -18,12 +18,20 @@ struct EngineConfiguration: Sendable {
     /// True lists ``mirror`` as an insecure registry, without which `docker build` expects TLS there.
     var isMirrorInsecure = false
 
+    /// Docker's default, which any list replaces from 29.10 on. Ours must not, but the user's own does, as in production.
+    private static let defaultInsecureRegistries = ["127.0.0.0/8", "::1/128"]
+
     /// The lists for `daemon.json`, which the engine reads again on SIGHUP.
     var lists: DaemonFile.Lists {
         var mirrors = options.registryMirrors + values(of: "registry-mirror")
         var insecure = options.insecureRegistries + values(of: "insecure-registry")
         if let mirror { mirrors.append(mirror) }
-        if let mirror, isMirrorInsecure { insecure.append(String(mirror.trimmingPrefix("http://"))) }
+        if let mirror, isMirrorInsecure {
+            let hasOwnList = !insecure.isEmpty || (try? DaemonFile(provisioned))?.keys.contains("insecure-registries") == true
+            insecure.append(String(mirror.trimmingPrefix("http://")))
+            insecure += RegistryAddresses.all.map { "\($0)/32" }
+            if !hasOwnList { insecure += Self.defaultInsecureRegistries }
+        }
         let lists: DaemonFile.Lists = [
             "labels": ["provider=\(provider)"] + options.labels + values(of: "label"),
             "insecure-registries": insecure, "registry-mirrors": mirrors,

@@ -48,6 +48,14 @@ struct NetworkProbe: Sendable {
         return blocked.map { firewall.finding(for: $0, registryPort: registry.port) }
     }
 
+    /// Returns a port beyond this host that the host itself reaches; nil if this is none.
+    static func outsideTarget(host name: String, port: Int) async -> Target? {
+        guard let host = try? await NameLookup.addresses(of: name, timeout: .seconds(2)).first,
+            !HostInterfaces.subnets().contains(where: { $0.gateway.description == host })
+        else { return nil }
+        return await answering([Target(host: host, port: port)]).first
+    }
+
     private func peerAddresses() async throws -> [String] {
         guard let driver = machine.driver as? any DomainDriver else { return [] }
         let reservations = try await driver.host.perform { try LabNetwork.find($0, name: driver.networkName)?.reservations() }

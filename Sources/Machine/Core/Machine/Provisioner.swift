@@ -125,6 +125,14 @@ struct Provisioner: Sendable {
         try await configure()
     }
 
+    /// Configures the engine again if the machine lacks entries that this release adds to `daemon.json`.
+    func updateEngineLists() async throws {
+        let wanted = try await engine(gateway: machine.driver.gateway()).lists["insecure-registries"] ?? []
+        let current = formerLists["insecure-registries"] ?? []
+        guard !wanted.isEmpty, !current.contains("\(RegistryAddresses.redirected)/32") else { return }
+        try await configure()
+    }
+
     /// Grows the guest's file system to the size of its disk.
     func growFileSystem() async throws {
         try await machine.driver.shell().check("/usr/lib/swarmlab/grow", doing: "growing the file system of \"\(machine.name)\"")

@@ -105,6 +105,8 @@ struct LayerBuilder: Sendable {
             let shared = request.sharedCustomization
             try await customizer.copyFiles(of: shared, restartsEngine: !shared.scripts.isEmpty)
             try await access.open(for: machine)
+            let downloads = needsSSHFS || installURL != nil || !shared.packages.isEmpty || shared.isFileServer
+            try await ForwardingCheck(machine: machine, request: request, downloadsPackages: downloads).run(log: log)
             if needsSSHFS { try await customizer.installSSHFS() }
             if let installURL {
                 try await customizer.installEngine(withScriptAt: installURL)

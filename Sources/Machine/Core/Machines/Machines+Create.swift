@@ -30,6 +30,7 @@ extension Machines {
                 try await ProvisioningAccess.grant(to: request, of: self, if: request.userData != nil || runsScripts) { access in
                     let machine = try await createDomain(request, upon: use?.layer, log: log)
                     try await access.open(for: machine)
+                    try await ForwardingCheck(machine: machine, request: request).run(log: driverLog)
                     try await (machine.driver as? any DomainDriver)?.configureCards()
                     try await SharedFolders(machine).mount()
                     try await Customizer(machine: machine, log: driverLog).complete(request)
@@ -348,17 +349,7 @@ extension Machines {
         log("Waiting for machine to be running, this may take a few minutes...")
         try await Self.explaining("Error running provisioning") {
             log("Waiting for SSH to be available...")
-            do {
-                try await provisioner.waitForSSH()
-            } catch {
-                guard await driver.hasEndedSilently() else { throw error }
-                let advice = "libvirt's log may have the reason: \(driver.logCommand)"
-                log(LogLine.warning("\"\(request.name)\" has stopped without a message, and is created once more. \(advice)"))
-                // An interrupted first start may have used up the copy of the layer.
-                try await driver.removeFiles()
-                try await driver.create(identity, swarmd: swarmd, layer: layer, work: folder, log: driverLog)
-                try await provisioner.waitForSSH()
-            }
+            try await provisioner.waitForSSH()
             if request.checksNetwork { try await provisioner.checkNetwork() }
             log("Checking connection to Docker...")
             try await provisioner.waitForEngine()
@@ -403,6 +394,7 @@ extension Machines {
         try store.prepare()
         await recover(log: { _ in })
         let staging = store.stagingFolder(of: name)
+        var polling = Polling(within: FileLock.timeout, every: .milliseconds(50))
         while true {
             let gate = try await FileLock.acquire(store.claimLock)
             defer { withExtendedLifetime(gate) {} }
@@ -413,7 +405,7 @@ extension Machines {
                 throw MachineError.alreadyExists(name)
             }
             // Another process is removing an abandoned folder of this name. Try again shortly.
-            try await Task.sleep(for: .milliseconds(50))
+            guard try await polling.next() else { throw FileLock.timedOut(waitingFor: staging.appending(path: "lock")) }
         }
     }
 

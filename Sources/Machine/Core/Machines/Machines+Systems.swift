@@ -11,7 +11,7 @@ extension Machines {
             throw MachineError.preCreateCheck(
                 "a cloud image needs the program \(tool.name): \(tool.installation ?? "install it")")
         }
-        if case .published(let publication) = system.origin, publication.needsLevel2, try await !processor(log: log).hasLevel2 {
+        if case .published(let publication) = system.origin, publication.level >= 2, try await !processor(log: log).hasLevel2 {
             throw MachineError.preCreateCheck("\(system) \(BootWatch.level2)")
         }
         return try await SystemCache(store: store).image(for: system, log: log)
@@ -39,6 +39,7 @@ extension Machines {
         let image = try await image(of: system, log: driverLog)
         let processor = try await processor(log: driverLog)
         configuration.driver.image = image.digest
+        if try await firmware(of: image) == .uefi { configuration.driver.system?.firmware = .uefi }
         try stage(configuration)
         log("Creating machine...")
         if !processor.isAccelerated { driverLog("Emulating the processor, so a boot takes minutes.") }
@@ -79,6 +80,17 @@ extension Machines {
             try await machine.provision(with: provisioner)
         }
         return machine
+    }
+
+    /// Returns the firmware that boots an image, after checking that the host has it.
+    private func firmware(of image: SystemCache.Image) async throws -> Firmware {
+        let firmware = try await SystemDisk(image.disk).firmware()
+        if firmware == .uefi, try await host.perform({ try !$0.hasUEFI }) {
+            let installation = PackageManager.installation(of: "ovmf", fedora: "edk2-ovmf")
+            throw MachineError.preCreateCheck(
+                "\(image.source) boots only with UEFI, and libvirt has no firmware for that: \(installation)")
+        }
+        return firmware
     }
 
     /// Describes the processor that a cloud image gets here. The test of KVM boots the kernel of the guest image.

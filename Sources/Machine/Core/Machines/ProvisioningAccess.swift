@@ -63,7 +63,7 @@ struct ProvisioningAccess: Sendable {
         let isUntrusted = try machines.store.policy(of: network.name)?.isUntrusted == true
         let allowances = isUntrusted ? [] : sources.servers.sorted { $0.description < $1.description }
         let servers = await mapConcurrently(allowances, limit: 8) { allowance -> ProvisioningPermit.Server? in
-            guard case .port(let host, let port) = allowance else { return nil }
+            guard case .port(let host, let port?) = allowance else { return nil }
             // The rules know the addresses of these. A mirror without an address only matters if a script uses it.
             let needsLookup = host != Allowance.hostName && IPv4Address(host) == nil
             let addresses = needsLookup ? (try? await NameLookup.addresses(of: host)) ?? [] : []

@@ -31,6 +31,23 @@ enum HostInterfaces {
 
     static func routes(in table: String) -> [KernelRoute] { table.split(separator: "\n").compactMap { KernelRoute(line: $0) } }
 
+    /// The destinations of the host's unicast routes in all routing tables. VPNs often have a table of their own.
+    static func routedBlocks() -> [IPv4Block] { routedBlocks(inTrie: String(kernelFile: "/proc/net/fib_trie")) }
+
+    /// In the kernel's listing, a line `|-- ADDRESS` precedes a line `/LENGTH SCOPE TYPE` for each of its routes.
+    static func routedBlocks(inTrie trie: String) -> [IPv4Block] {
+        var blocks: [IPv4Block] = []
+        var address: Substring = ""
+        for words in trie.split(separator: "\n").map({ $0.split(separator: " ") }) where words.count >= 2 {
+            if words[0] == "|--" {
+                address = words[1]
+            } else if words.contains("UNICAST"), let block = IPv4Block("\(address)\(words[0])") {
+                blocks.append(block)
+            }
+        }
+        return blocks
+    }
+
     private static func ipv4(_ address: UnsafeMutablePointer<sockaddr>?) -> UInt32? {
         guard let address, address.pointee.sa_family == sa_family_t(AF_INET) else { return nil }
         return address.withMemoryRebound(to: sockaddr_in.self, capacity: 1) {

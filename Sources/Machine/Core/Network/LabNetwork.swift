@@ -99,8 +99,13 @@ struct LabNetwork: Sendable {
         do { try network.start() } catch { throw obstacle.map(MachineError.failed) ?? Self.explaining(error) }
     }
 
-    /// Explains the error of a dnsmasq whose ports are taken, and returns others as they are.
+    /// Explains the errors of a flushed firewall and of a dnsmasq whose ports are taken, and returns others as they are.
     private static func explaining(_ error: any Error) -> any Error {
+        if "\(error)".contains(#/LIBVIRT_[A-Z]{3}|libvirt_network/#) {
+            return MachineError.failed(
+                "the machines' network cannot start, because libvirt's firewall chains are missing, as after \"nft flush ruleset\". "
+                    + "To fix it: \(LibvirtDaemons.current.restart("virtnetworkd"))\n\(error)")
+        }
         guard "\(error)".contains("Address already in use") else { return error }
         return MachineError.failed(
             "the machines' network cannot start, because a name or DHCP server of this computer listens on all addresses. "

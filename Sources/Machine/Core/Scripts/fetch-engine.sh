@@ -1,8 +1,11 @@
 # shellcheck shell=bash
 # fetch-engine debian SUITE SERIES URL SHA256 | file PATH | download URL SHA256: puts the programs of an engine into the new folder
-# `docker`, and prints warnings. The URL takes the place of packages that Debian does not give. An empty SHA256 refuses it.
+# `docker`, and prints warnings. The URL replaces packages that Debian does not have. The SHA256 `any` accepts every download, and an
+# empty one fails with $NO_DIGEST.
 # It follows download.sh.
 shopt -s nullglob
+# On this date, Debian 12 had Docker 20.10, and Debian testing had 28.5.
+SNAPSHOT=${SNAPSHOT_MIRROR:-http://snapshot.debian.org/archive/debian}/20261030T000000Z
 
 unpack() { # FILE
     if [[ $(head -c 7 "$1" | tr -d '\0') == '!<arch>' ]]; then
@@ -15,11 +18,12 @@ unpack() { # FILE
 
 # apt checks Debian's signatures. It uses no list or source of this computer, and needs no root. The version is fixed, so a snapshot
 # whose list has expired is as good as a current mirror.
-debian() { # SUITE SERIES
-    local keyring=/usr/share/keyrings/debian-archive-keyring.gpg mirror=${MIRROR:-http://deb.debian.org/debian} package packages=(docker.io)
+debian() { # SUITE SERIES MIRROR
+    local keyring=/usr/share/keyrings/debian-archive-keyring.gpg mirror=$3 package packages=(docker.io)
     if ! command -v apt-get >/dev/null || [[ ! -r $keyring ]]; then
         fail "Debian's packages need apt and debian-archive-keyring"
     fi
+    rm -rf lists ./*.deb ./*.bin
     mkdir -p lists/partial none
     echo "deb [signed-by=$keyring] $mirror $1 main" >sources.list
     { apt-config dump | grep -i '^Acquire::https\?::' || :; } >apt.conf
@@ -32,7 +36,7 @@ Acquire::Languages "none";
 Acquire::Check-Valid-Until "false";
 END
     export APT_CONFIG=$PWD/apt.conf
-    apt-get -qq --error-on=any update 2>errors || fail "$mirror does not give Debian $1 (MIRROR selects another mirror): $(tail -n 3 errors)"
+    apt-get -qq --error-on=any update 2>errors || fail "$mirror does not have Debian $1 (MIRROR and SNAPSHOT_MIRROR select other mirrors): $(tail -n 3 errors)"
     # Before version 23, docker.io contains the client.
     [[ $2 == 20.* ]] || packages+=(docker-cli)
     apt-get -qq download "${packages[@]}" >&2 || exit
@@ -43,17 +47,21 @@ END
 
 download() { # URL SHA256
     local found
-    [[ -n $2 ]] || fail "this build of Swarmlab has no digest with which it could check $1. Give that address with a digest that you trust, as in $1#sha256=DIGEST, or the path of a copy"
+    [[ -n $2 ]] || fail "$NO_DIGEST"
     fetch "$1" download 1G
     read -r found _ < <(sha256sum download)
-    [[ $found == "$2" ]] || fail "the download has the digest $found, not $2"
+    if [[ $2 == any ]]; then
+        echo "Trusting $1, whose SHA-256 is $found."
+    else
+        [[ $found == "$2" ]] || fail "the download has the digest $found, not $2"
+    fi
     unpack download
 }
 
 mkdir files docker
 case $1 in
 debian)
-    if ! (debian "$2" "$3") 2>reason; then
+    if ! (debian "$2" "$3" "${MIRROR:-http://deb.debian.org/debian}") 2>reason && ! (debian "$2" "$3" "$SNAPSHOT") 2>>reason; then
         cat reason >&2
         echo "$(head -n 1 reason), so the engine comes from Docker's static archive."
         download "$4" "$5"

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# first-boot USER KEY HOSTS_LINE DISKS: gives a cloud image the login of this program. cloud-init runs it early in each boot.
+# first-boot USER KEY HOSTS_LINE DISKS MACS: gives a cloud image the login of this program. cloud-init runs it early in each boot.
 set -eu
 user=$1 key=$2
 # What the user's set-up changes later must stay changed.
@@ -17,6 +17,16 @@ chown -R "$user:" "$home/.ssh"
 (umask 337 && echo "$user ALL=(ALL) NOPASSWD:ALL" >/etc/sudoers.d/swarmlab)
 ! command -v restorecon >/dev/null || restorecon -R "$home" /etc/sudoers.d || :
 echo "$3" >>/etc/hosts
+
+# On Ubuntu 26.04, the initramfs brings a NIC up before cloud-init can rename it, so it stays unconfigured (Launchpad bug 2136392).
+index=0
+for mac in $5; do
+    if [ ! -e /sys/class/net/eth$index ] && file=$(grep -lx "$mac" /sys/class/net/*/address); then
+        device=$(basename "${file%/address}")
+        { ip link set "$device" down && ip link set "$device" name eth$index && ip link set eth$index up; } || :
+    fi
+    index=$((index + 1))
+done
 
 # The names of the other machines have no domain, and systemd-resolved does not ask the name server for such names.
 # With LLMNR, it would also find their link-local IPv6 addresses, over which connections pass network faults.

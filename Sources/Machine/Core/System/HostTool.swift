@@ -1,3 +1,5 @@
+import MachineHost
+
 /// A program that this computer needs.
 struct HostTool {
     var name: String

@@ -20,6 +20,12 @@ final class LibvirtHost: Sendable {
         requestedURI ?? ProcessInfo.processInfo.environment["LIBVIRT_DEFAULT_URI"] ?? "qemu:///system"
     }
 
+    /// True if libvirt runs on this host.
+    var isLocal: Bool {
+        guard let scheme = uri.split(separator: ":").first, let parts = URLComponents(string: uri) else { return false }
+        return !scheme.contains("+") && (parts.host ?? "").isEmpty || scheme.hasSuffix("+unix")
+    }
+
     /// The open connection. Blocks.
     ///
     /// - Throws: `MachineError.libvirtUnavailable` with a remedy.
@@ -31,7 +37,7 @@ final class LibvirtHost: Sendable {
                     StandardStream.errors.write("Waiting for libvirt at \(uri)...\n")
                 }
                 opened = connection
-                Self.keepAwake(connection)
+                Self.keepAwake(connection, uri: uri)
                 return connection
             } catch { throw Self.explain(error, uri: uri) }
         }
@@ -41,11 +47,19 @@ final class LibvirtHost: Sendable {
     ///
     /// In libvirt 9.0, one thread does the input and output of all concurrent calls. It misses the wake-up of a new call that comes just
     /// before it waits (`virNetClientIOEventLoop`). That call then stays in the queue until the next one.
-    private static func keepAwake(_ connection: Connection) {
+    ///
+    /// Calls to libvirt cannot time out, so this also tells the user when the daemon hangs. They continue once it is restarted.
+    private static func keepAwake(_ connection: Connection, uri: String) {
         Thread.detachNewThread { [weak connection] in
             while connection != nil {
                 Thread.sleep(forTimeInterval: 10)
+                let notice = DispatchWorkItem {
+                    let remedy = LibvirtDaemons.current.restart(uri == containerURI ? "virtlxcd" : "virtqemud")
+                    StandardStream.errors.write("libvirt at \(uri) has not responded for a minute. To restart it: \(remedy)\n")
+                }
+                DispatchQueue.global().asyncAfter(deadline: .now() + 60, execute: notice)
                 _ = try? connection?.libvirtVersion
+                notice.cancel()
             }
         }
     }
@@ -61,15 +75,13 @@ final class LibvirtHost: Sendable {
         let remedy =
             if error.code == .libraryMissing {
                 // Laptops from which others are used have no libvirt.
-                (PackageManager.current == .dnf
-                    ? PackageManager.dnf.installation(of: "libvirt-daemon-kvm")
-                    : PackageManager.apt.installation(of: "libvirt-daemon-system"))
+                PackageManager.installation(of: "libvirt-daemon-system", fedora: "libvirt-daemon-kvm")
                     + "  # or let another computer run your labs: lab host add USER@NAME"
             } else if error.isPermissionDenied {
                 "sudo usermod --append --groups libvirt $USER  # then log in again"
             } else if uri == Self.containerURI, !FileManager.default.fileExists(atPath: "/run/libvirt/lxc") {
                 // Debian and Fedora install this driver only on request.
-                "\((PackageManager.current ?? .apt).installation(of: "libvirt-daemon-driver-lxc")) && "
+                PackageManager.installation(of: "libvirt-daemon-driver-lxc", fedora: "libvirt-daemon-lxc") + " && "
                     + LibvirtDaemons.current.restart("virtlxcd")
             } else {
                 LibvirtDaemons.current.start([
@@ -84,11 +96,23 @@ final class LibvirtHost: Sendable {
 enum LibvirtDaemons {
     case one, several
 
-    static let current: LibvirtDaemons = {
-        let folders = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"]
-        func exists(_ unit: String) -> Bool { folders.contains { FileManager.default.fileExists(atPath: "\($0)/\(unit)") } }
-        return !exists("libvirtd.service") && exists("virtqemud.service") ? .several : .one
-    }()
+    static let current = LibvirtDaemons(root: URL(filePath: "/"))
+
+    /// Decides by the enabled units, because Fedora installs both forms, and starting one stops the other.
+    init(root: URL) {
+        func exists(_ path: String) -> Bool {
+            ["etc", "usr/lib", "lib"].contains { folder in
+                // The target of a link does not matter.
+                (try? FileManager.default.attributesOfItem(atPath: root.appending(path: "\(folder)/systemd/system/\(path)").path))
+                    != nil
+            }
+        }
+        func isEnabled(_ daemon: String) -> Bool {
+            exists("sockets.target.wants/\(daemon).socket") || exists("multi-user.target.wants/\(daemon).service")
+        }
+        let hasOnlyModularUnits = exists("virtqemud.service") && !exists("libvirtd.service")
+        self = isEnabled("virtqemud") || hasOnlyModularUnits ? .several : .one
+    }
 
     /// The command that starts the daemons of these drivers.
     func start(_ drivers: [String]) -> String {
@@ -98,6 +122,6 @@ enum LibvirtDaemons {
 
     /// The command that makes libvirt notice a new driver, or a change of the host.
     func restart(_ driver: String) -> String {
-        self == .one ? "sudo systemctl restart libvirtd" : "sudo systemctl restart \(driver).socket"
+        self == .one ? "sudo systemctl restart libvirtd" : "sudo systemctl restart \(driver).socket \(driver).service"
     }
 }

@@ -162,8 +162,12 @@ final class Pump: @unchecked Sendable {
         }
     }
 
+    /// Waits for the closure. Callers do so when QEMU has finished its side, so little is left to copy.
     func wait() throws {
-        done.wait()
+        guard done.wait(timeout: .now() + .seconds(600)) == .success else {
+            throw MachineError.timedOut(
+                "transferring a guest's state has stalled for 600 s: check the host's disk, and try again")
+        }
         done.signal()
         if let failure { throw failure }
     }

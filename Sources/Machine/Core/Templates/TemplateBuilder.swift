@@ -20,10 +20,7 @@ struct TemplateBuilder: Sendable {
     }
 
     /// Returns true if this libvirt can fork machines. It must be on this host, because QEMU receives open files.
-    static func isPossible(uri: String) -> Bool {
-        guard let scheme = uri.split(separator: ":").first, let parts = URLComponents(string: uri) else { return false }
-        return !scheme.contains("+") && (parts.host ?? "").isEmpty || scheme.hasSuffix("+unix")
-    }
+    static func isPossible(uri: String) -> Bool { LibvirtHost(uri: uri).isLocal }
 
     /// Returns the template for a recipe, and true if it was built now. Concurrent processes build it only once.
     func ensure(_ recipe: TemplateRecipe, log: @escaping Log) async throws -> (template: MachineTemplate, built: Bool) {
@@ -33,8 +30,9 @@ struct TemplateBuilder: Sendable {
         try MachineStore.makeFolder(path.deletingLastPathComponent())
         // Machines that are being created from the template share the lock. There is no need to wait for them.
         var lock = try FileLock.tryAcquire(path)
+        var polling = Polling(within: FileLock.timeout, every: .milliseconds(200))
         while lock == nil {
-            try await Task.sleep(for: .milliseconds(200))
+            guard try await polling.next() else { throw FileLock.timedOut(waitingFor: path) }
             if let found = try await find(digest) { return (found, false) }
             lock = try FileLock.tryAcquire(path)
         }
@@ -48,7 +46,9 @@ struct TemplateBuilder: Sendable {
         try MachineStore.makeFolder(work)
         defer { try? FileManager.default.removeItem(at: work) }
         do {
-            return (try await build(recipe, digest: digest, work: work, log: log), true)
+            let template = try await build(recipe, digest: digest, work: work, log: log)
+            await removeTemplates(outdatedBy: template)
+            return (template, true)
         } catch {
             // In a task of its own, because this one may be cancelled.
             await Task { [self] in try? await discard(digest) }.value
@@ -62,6 +62,16 @@ struct TemplateBuilder: Sendable {
     func use(_ template: MachineTemplate) async throws -> FileLock? {
         let lock = try await FileLock.acquire(store.templateLock(template.digest), isShared: true)
         return try await find(template.digest) == nil ? nil : lock
+    }
+
+    /// Removes the unused templates of another QEMU or host kernel, which no new machine can fork any more.
+    private func removeTemplates(outdatedBy current: MachineTemplate) async {
+        let templates = (try? await host.perform { try DiskPool.find($0)?.templates() }) ?? []
+        for template in templates where template.isOutdated(by: current) {
+            guard let lock = try? FileLock.tryAcquire(store.templateLock(template.digest)) else { continue }
+            try? await host.perform { try DiskPool.find($0)?.removeTemplate(template.digest) }
+            withExtendedLifetime(lock) {}
+        }
     }
 
     private func find(_ digest: String) async throws -> MachineTemplate? {
@@ -168,7 +178,8 @@ struct TemplateBuilder: Sendable {
         hash.update(data: try Data(contentsOf: file, options: .mappedIfSafe))
         let template = MachineTemplate(
             digest: digest, image: recipe.image.digest, memoryMiB: recipe.memoryMiB, cpus: recipe.cpus,
-            sharesMemory: sharesMemory, swarmdDigest: recipe.swarmd?.digest, daemonFile: try engine.daemonJSON(), created: Date(),
+            sharesMemory: sharesMemory, swarmdDigest: recipe.swarmd?.digest, daemonFile: try engine.daemonJSON(),
+            hypervisor: recipe.hypervisor, created: Date(),
             stateDigest: hash.finalize().hexadecimal, diskModified: "", memoryModified: nil,
             stateModified: "")
         let connection = try host.connection()

@@ -17,13 +17,23 @@ extension FileLock {
         }
     }
 
+    /// The longest wait for a lock. Its owner may be downloading a cloud image, or provisioning an emulated machine.
+    package static let timeout = Duration.seconds(2 * 3600)
+
     /// Waits for the lock. Cancelling the task ends the wait.
+    ///
+    /// - Throws: `MachineError.timedOut` after ``timeout``.
     package static func acquire(_ url: URL, isShared: Bool = false) async throws -> FileLock {
         try MachineStore.makeFolder(url.deletingLastPathComponent())
+        var polling = Polling(within: timeout, every: .milliseconds(50))
         // Each attempt opens the file anew, because its owner may remove it.
-        while true {
+        repeat {
             if let lock = try tryAcquire(url, isShared: isShared) { return lock }
-            try await Task.sleep(for: .milliseconds(50))
-        }
+        } while try await polling.next()
+        throw timedOut(waitingFor: url)
+    }
+
+    package static func timedOut(waitingFor url: URL) -> MachineError {
+        .timedOut("timed out waiting for the lock \(url.path). Find its owner with \"lslocks\", and resume or stop that process")
     }
 }

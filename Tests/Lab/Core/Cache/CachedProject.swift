@@ -93,9 +93,9 @@ final class CachedProject: Sendable {
     @discardableResult
     func up(isFresh: Bool = false) async throws -> LabUp.Summary {
         notes.withLock { $0 = [] }
-        var options = LabUp.Options(timeout: .seconds(2))
-        options.isFresh = isFresh
-        return try await LabStart(workspace(), options: options).run()
+        var lab = try workspace()
+        lab.isFresh = isFresh
+        return try await LabStart(lab, options: LabUp.Options(timeout: .seconds(2))).run()
     }
 
     func down() async throws { _ = try await fixture.down("shop") }

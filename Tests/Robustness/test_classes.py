@@ -1,0 +1,27 @@
+"""Commands that change a class while the instructor's web UI is open."""
+
+import json
+import subprocess
+import time
+from pathlib import Path
+
+from class_life import UP, instructor_ui, remains
+from failures import STORE
+from harness import sh
+
+
+def test_a_class_grows_and_ends_while_its_web_ui_is_open() -> None:
+    Path("lab.yaml").write_text("name: life\nstandIns: true\nmachines: {m1: {role: none}}\n")
+    sh(f"{UP} 1")
+    try:
+        with instructor_ui() as ui:
+            sh(f"timeout 300 {UP} 2")
+            # It updates the class every five seconds.
+            time.sleep(7)
+            assert len(json.loads((STORE / "classes/life/roster.json").read_text())["students"]) == 2
+            sh("timeout 120 lab class down life")
+            assert ui.wait(timeout=30) == 0
+            assert 'Class "life" has ended' in Path("ui.log").read_text()
+    finally:
+        subprocess.run(["lab", "class", "down", "life"], capture_output=True, check=False)
+    assert remains() == []

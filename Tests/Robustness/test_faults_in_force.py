@@ -3,7 +3,7 @@
 import time
 from pathlib import Path
 
-from harness import on, sh
+from harness import eventually, on, sh
 from life import disk_limit
 
 
@@ -35,6 +35,19 @@ def test_a_restart_of_all_machines_ends_a_fault_and_a_restart_of_one_does_not() 
         assert not is_cut() and len(faults()) == 1
         sh("machine restart m1 m2")
         assert "no such fault" in sh("lab heal --check", status=1)
+
+
+def test_a_rewind_brings_no_fault_back_that_was_over_at_the_checkpoint() -> None:
+    Path("lab.yaml").write_text("name: life\nstandIns: true\nmachines: {m1: {role: none}, m2: {role: none}}\n")
+    sh("lab up --light; lab fault cut m2 --for 10m; machine restart m1 m2; lab checkpoint after; lab rewind after")
+    assert not is_cut() and faults() == []
+
+
+def test_a_wait_for_a_node_names_the_fault_that_keeps_it_down() -> None:
+    Path("lab.yaml").write_text("name: life\nstandIns: true\nfaithful: false\nmachines: {m1: manager, m2: worker}\n")
+    sh("lab up --light; lab fault cut m2 --for 10m")
+    eventually(lambda: "Down" in on("m1", "docker node ls"))
+    assert "Faults are in force (cut m2); end them with lab heal" in sh("lab up --swarm-timeout 2s", fails=True)
 
 
 def test_a_suspension_ends_a_stall_and_prolongs_other_faults() -> None:

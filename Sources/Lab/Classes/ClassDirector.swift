@@ -81,14 +81,14 @@ public struct ClassDirector: Sendable {
                 "another command has changed class \"\(plan.name)\" meanwhile; check it with lab class ls, and try again")
         }
         try save(new)
-        return await apply(to: hosts)
+        return try await apply(to: hosts)
     }
 
     /// Asks all hosts, tells them what has changed, and saves the progress of the students.
     ///
     /// - Throws: ``Ended``.
     public mutating func update() async throws -> [Report] {
-        let reports = await ask()
+        let reports = try await ask()
         let lock = try await lockPlan()
         defer { lock.release() }
         var new = plan
@@ -112,31 +112,38 @@ public struct ClassDirector: Sendable {
             return isMoved
                 || Set(status.seats.map(\.number)) != Set(plan.students.filter { $0.host == report.host }.map(\.number))
         }
-        if !plan.isEnding, !outdated.isEmpty { await apply(to: outdated.map(\.host)) }
+        if !plan.isEnding, !outdated.isEmpty { try await apply(to: outdated.map(\.host)) }
         return reports
     }
 
     /// Lets the hosts that have students check all exercises, so that the results have what was done after a page was closed.
     ///
     /// - Returns: the reasons of the hosts that have failed.
-    public func checkOnceMore() async -> [String] {
+    public func checkOnceMore() async throws -> [String] {
         let names = plan.hosts.map(\.name).filter { name in plan.students.contains { $0.host == name } }
-        let results = await resultsConcurrently(names) { [self] name in
-            let host = try host(name)
-            try await host.connection?.open(asks: false)
-            try await host.checkOnceMore(plan.name)
-        }
+        let results = try await results(from: names) { [plan] in try await $0.checkOnceMore(plan.name) }
         return results.compactMap(\.failure).map { "\($0)" }
     }
 
-    /// In the order of the plan.
-    private func ask() async -> [Report] {
-        let names = plan.hosts.map(\.name)
-        let answers = await resultsConcurrently(names) { [self] name in
+    /// Runs a request on several hosts concurrently.
+    ///
+    /// - Throws: `CancellationError` only, which says nothing about a host.
+    private func results<Value: Sendable>(
+        from names: [String], of request: @escaping @Sendable (ClassHost) async throws -> Value
+    ) async throws -> [Result<Value, any Error>] {
+        let results = await resultsConcurrently(names) { [self] name in
             let host = try host(name)
             try await host.connection?.open(asks: false)
-            return try await host.status(of: plan.name)
+            return try await request(host)
         }
+        try Task.checkCancellation()
+        return results
+    }
+
+    /// In the order of the plan.
+    private func ask() async throws -> [Report] {
+        let names = plan.hosts.map(\.name)
+        let answers = try await results(from: names) { [plan] in try await $0.status(of: plan.name) }
         return zip(names, answers).map { name, answer in
             switch answer {
             case .success(let status): Report(host: name, status: status)
@@ -149,11 +156,12 @@ public struct ClassDirector: Sendable {
     ///
     /// - Returns: the reasons of those that failed.
     @discardableResult
-    private func apply(to names: [String]?) async -> [String] {
+    private func apply(to names: [String]?) async throws -> [String] {
         var errors: [String] = []
         for host in plan.hosts where names?.contains(host.name) ?? true {
             do { try await self.host(host.name).apply(plan.roster(of: host)) } catch { errors.append("\(error)") }
         }
+        try Task.checkCancellation()
         return errors
     }
 
@@ -203,7 +211,10 @@ public struct ClassDirector: Sendable {
                 try await host.end(plan.name)
                 trainer.tell("\(name): removing the labs")
                 reached.append(host)
-            } catch { trainer.warn("\(error)") }
+            } catch {
+                try Task.checkCancellation()
+                trainer.warn("\(error)")
+            }
         }
         guard forgetsSilentHosts || reached.count == plan.hosts.count else {
             throw LabError(

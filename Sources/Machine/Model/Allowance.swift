@@ -25,7 +25,8 @@ public enum Allowance: Sendable, Hashable, CustomStringConvertible {
             // A URL may contain a password.
             let shown = word.contains("@") ? "a URL" : "\"\(String(text.prefix(80)).printable)\""
             throw .failed(
-                "\(shown) cannot be allowed: write a name or an IPv4 address with a port, such as db.example.com:5432, or internet, or all"
+                "\(shown) cannot be allowed: write HOST:PORT with a name or an IPv4 address, such as db.example.com:5432, or internet, "
+                    + "all or none. A HOST with a dot needs no port"
             )
         }
         let host = String(match.1)

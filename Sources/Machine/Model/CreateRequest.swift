@@ -113,7 +113,9 @@ public struct CreateRequest: Sendable {
 
     /// Checks what can be known before anything is created. The paths must be absolute.
     public func check() throws(MachineError) {
-        if isContainer, let conflict = conflictWithContainers { throw .failed("\(conflict): create it without --light") }
+        if isContainer, let conflict = conflictWithContainers {
+            throw .failed("\(conflict): create it without --light or MACHINE_LIGHT=1")
+        }
         guard disksMB.count <= Self.maxDisks else { throw .failed("a machine can have at most \(Self.maxDisks) further disks") }
         if let problem = NetworkCard.problem(with: cards, besides: cidr) ?? PathPair.problem(sharing: folders) {
             throw .failed(problem)

@@ -48,7 +48,7 @@ struct ShowClass: AsyncParsableCommand {
                     ? "There is no class. Begin one with: lab class up FILE --students 12" : names.joined(separator: "\n"))
         }
         var director = options.director(try options.plans.find(name))
-        if format == .csv { await director.checkOnceMore().forEach(Terminal.printError) }
+        if format == .csv { try await director.checkOnceMore().forEach(Terminal.printError) }
         let reports = try await director.update()
         let language = LocalizedText.language(of: CommandContext.current.environment)
         let table = ClassTable(director.plan, reports: reports, language: language)
@@ -174,7 +174,7 @@ struct ClassDown: AsyncParsableCommand {
     /// Keeps the file of an earlier class with the same name.
     private func saveResults(of director: inout ClassDirector) async throws {
         Terminal.print("Checking the exercises once more")
-        let failures = await director.checkOnceMore()
+        let failures = try await director.checkOnceMore()
         failures.forEach(Terminal.printError)
         guard failures.isEmpty || force else {
             throw LabError(

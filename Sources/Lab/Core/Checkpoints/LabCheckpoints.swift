@@ -71,6 +71,7 @@ public struct LabCheckpoints: Sendable {
                 "the run would replace your checkpoint \"\(name)\"; remove it first (\(lab.command("checkpoints")) --remove \(name))"
             )
         }
+        try await FaultList(lab).dropLostFaults()
         let lock = try await lab.store.lockMachines(lab.name, isShared: false)
         defer { lock.release() }
         // QEMU would complete the requests that a stall holds back.

@@ -33,6 +33,7 @@ public struct LabSuspension: Sendable {
     public func suspend() async throws -> Outcome {
         let start = Instant.now
         var state = try lab.store.loadUp(lab.name)
+        try await FaultList(lab).dropLostFaults()
         try FaultList(lab).refuseDuringHolds("suspend the lab")
         try await LabCheckpoints(lab).removeIncomplete()
         let machines = try await lab.machines()

@@ -33,14 +33,20 @@ extension FaultList {
         try await exclusively { try await reconcileWhileLocked() }
     }
 
-    func reconcileWhileLocked() async throws {
+    /// Drops the faults that no machine has any more. Call it before the list is saved with machines, which would get them back.
+    func dropLostFaults() async throws {
+        guard (try? all(now: .distantPast))?.isEmpty == false else { return }
+        try await exclusively { try await reconcileWhileLocked(completes: false) }
+    }
+
+    func reconcileWhileLocked(completes: Bool = true) async throws {
         var faults: [ActiveFault] = []
         var changed: [ActiveFault] = []
         for (listed, observed) in try await observations() {
             guard let observed else { continue }
             let entry = ActiveFault(fault: observed.fault, end: observed.end)
             faults.append(entry)
-            if entry != listed || !observed.missing.isEmpty { changed.append(entry) }
+            if completes, entry != listed || !observed.missing.isEmpty { changed.append(entry) }
         }
         guard try !changed.isEmpty || faults != all(), try await !lab.machines().contains(where: \.isSuspended) else { return }
         let released = try await release(keeping: faults)

@@ -74,6 +74,7 @@ public struct FaultList: Sendable {
         try await exclusively {
             let undone = try await verify(since: .distantPast)
             let isEverything = machines.isEmpty && name == nil
+            if !isEverything { try await reconcileWhileLocked(completes: false) }
             // The end of all faults needs no list, so it also repairs a damaged one.
             let before = isEverything ? [] : try all()
             // A machine that was suspended still has a fault whose listed time is over.

@@ -282,16 +282,23 @@ struct SwarmFormation: Sendable {
             changes += try await updateNodes(nodes, leader)
             let problems = lab.topology.members.compactMap { problem(with: $0, nodes) }
             guard !problems.isEmpty else { return changes }
-            let waiting = "Waiting: " + problems.joined(separator: "; ")
+            let waiting = "Waiting: " + problems.joined(separator: "; ") + faultAdvice
             if waiting != announced { lab.events(.note(waiting)) }
             announced = waiting
             guard try await polling.next() else {
                 throw LabError(
-                    "the swarm is not complete after \(timeout.brief): \(problems.joined(separator: "; "))\n"
+                    "the swarm is not complete after \(timeout.brief): \(problems.joined(separator: "; "))\(faultAdvice)\n"
                         + "Inspect it with docker-machine ssh \(leader.machine.name) docker node ls and lab logs \(lab.name)"
                 )
             }
         }
+    }
+
+    /// A sentence about the faults that may keep nodes down; empty if there are none.
+    private var faultAdvice: String {
+        guard let faults = try? FaultList(lab).all(), !faults.isEmpty else { return "" }
+        let names = faults.map(\.fault.description).joined(separator: "; ")
+        return ". Faults are in force (\(names)); end them with \(lab.command("heal"))"
     }
 
     /// Returns the first difference between a machine and its node, or nil.

@@ -81,7 +81,7 @@ public struct EngineCache: Sendable {
     }
 
     private static func missingDigest(of source: EngineSource) -> String {
-        "this build has no digest to verify Docker's static archive. To download it anyway, relying on HTTPS alone, run: "
+        "this build has no digest to verify Docker's static archive. To download it unverified, run: "
             + "\(Program.name) image engine --trust \(ShellWord.quote(source.description))"
     }
 

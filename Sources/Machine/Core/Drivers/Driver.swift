@@ -92,5 +92,5 @@ struct GenericDriver: Driver {
 
 extension MachineError {
     /// The end of an error after which a new machine is removed.
-    static let keepingAdvice = "With --keep-on-failure, the machine remains for examination."
+    static let keepingAdvice = #"To examine the machine, create it with "machine create --keep-on-failure"."#
 }

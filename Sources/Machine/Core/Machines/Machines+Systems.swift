@@ -37,9 +37,9 @@ extension Machines {
         let driverLog: Log = { log("(\(request.name)) \($0)") }
         do { try await checkNoDomain([request.name]) } catch { throw MachineError.preCreateCheck("\(error)") }
         let image = try await image(of: system, log: driverLog)
+        if try await firmware(of: image) == .uefi { configuration.driver.system?.firmware = .uefi }
         let processor = try await processor(log: driverLog)
         configuration.driver.image = image.digest
-        if try await firmware(of: image) == .uefi { configuration.driver.system?.firmware = .uefi }
         try stage(configuration)
         log("Creating machine...")
         if !processor.isAccelerated { driverLog("Emulating the processor, so a boot takes minutes.") }

@@ -5,6 +5,7 @@ import subprocess
 import time
 from pathlib import Path
 
+import failures
 from class_life import UP, instructor_ui, remains
 from failures import STORE
 from harness import sh
@@ -25,3 +26,13 @@ def test_a_class_grows_and_ends_while_its_web_ui_is_open() -> None:
     finally:
         subprocess.run(["lab", "class", "down", "life"], capture_output=True, check=False)
     assert remains() == []
+
+
+def test_repeating_the_command_retries_a_lab_that_has_failed() -> None:
+    Path("lab.yaml").write_text("name: life\nstandIns: true\nmachines: {m1: {role: none}}\n")
+    try:
+        with failures.full(failures.POOL, 1 << 20):
+            assert "repeat the command" in sh(f"{UP} 1", fails=True)
+        assert "can begin" in sh(f"{UP} 1")
+    finally:
+        sh("lab class down life")

@@ -114,13 +114,22 @@ public struct ClassHost: Sendable {
     func checkOnceMore(_ name: String) async throws {
         // The host may not have begun the class yet.
         guard try await status(of: name)?.seats.isEmpty == false else { return }
-        let request = UUID().uuidString
+        try await send(UUID().uuidString, to: name, expecting: "checked the exercises")
+    }
+
+    /// Lets the host start its failed labs again, and waits until its status no longer has their earlier errors.
+    func retryFailedLabs(_ name: String) async throws {
+        guard try await status(of: name)?.seats.contains(where: { $0.phase != .ready }) == true else { return }
+        try await send(ClassStatus.retryPrefix + UUID().uuidString, to: name, expecting: "retried its failed labs")
+    }
+
+    private func send(_ request: String, to name: String, expecting outcome: String) async throws {
         try await run(Self.script("check", name), input: Data(request.utf8))
         var polling = Polling(within: .seconds(90), every: .milliseconds(500))
         while try await status(of: name)?.checked != request {
             guard try await polling.next() else {
                 throw LabError(
-                    "\(self.name) has not checked the exercises in time; after its restart, lab class up resumes the class")
+                    "\(self.name) has not \(outcome) in time; after its restart, lab class up resumes the class")
             }
         }
     }

@@ -28,6 +28,7 @@ package struct ClassStart {
         try Self.check(topology)
         let start = Instant.now
         var (director, plan) = (director, director.plan)
+        let earlierHosts = Set(plan.students.map(\.host))
         let rooms = try await prepare(&plan)
         guard addresses.isEmpty || addresses.count == plan.hosts.count else {
             throw LabError(
@@ -43,6 +44,7 @@ package struct ClassStart {
         plan.isEnding = false
         let errors = try await director.replacePlan(by: plan)
         guard errors.isEmpty else { throw LabError(errors.joined(separator: "\n")) }
+        for host in earlierHosts { try await director.host(host).retryFailedLabs(plan.name) }
         try await wait(for: &director, since: start)
         return director.plan
     }

@@ -265,8 +265,17 @@ actor ClassSeat {
         await publish()
     }
 
+    /// Starts the lab again if it has failed.
+    func retry() {
+        guard status.phase == .failed else { return }
+        (status.phase, status.detail) = (.waiting, "")
+        work?.cancel()
+    }
+
     /// Waits after a failure.
     private func waitForCommand() async {
+        // A retry may have arrived while the failure was published.
+        guard status.phase == .failed else { return }
         let waiting = Task { try await Time.sleep(for: .seconds(86400)) }
         work = waiting
         _ = await withTaskCancellationHandler {
@@ -349,7 +358,7 @@ actor ClassSeat {
 
     private func obey(_ command: PageRequest.SeatCommand, from id: UUID, _ role: Role) async {
         switch (command, role) {
-        case (.retry, _): if status.phase == .failed { work?.cancel() }
+        case (.retry, _): retry()
         case (.ask, .trainer): if guest == nil { guest = Guest(id: id) }
         case (.allow, .student): guest?.isAllowed = true
         case (.refuse, .student), (.end, .student): guest = nil

@@ -157,7 +157,9 @@ public actor Classroom {
             guard let request = store.checkRequest(), request != status.checked else { continue }
             let seats = places.values.map(\.seat)
             await withDiscardingTaskGroup { group in
-                for seat in seats { group.addTask { await seat.checkOnceMore() } }
+                for seat in seats {
+                    group.addTask { await request.hasPrefix(ClassStatus.retryPrefix) ? seat.retry() : seat.checkOnceMore() }
+                }
             }
             await report()
             announce { $0.checked = request }

@@ -40,7 +40,7 @@ extension LibvirtDriver {
         guard let domain = try domain(connection), try domain.isActive else { return }
         for disk in disks {
             var last: (progress: UInt64?, deadline: SuspendingClock.Instant) = (nil, .now)
-            while let progress = try domain.blockJobProgress(on: disk.target) {
+            while let progress = try mergeProgress(on: disk, of: domain, last: last.progress) {
                 if progress != last.progress { last = (progress, .now + Self.stallTimeout) }
                 guard .now < last.deadline else {
                     throw MachineError.timedOut(
@@ -50,6 +50,17 @@ extension LibvirtDriver {
                 }
                 usleep(20_000)
             }
+        }
+    }
+
+    /// Returns nil once the merge has ended. libvirt does not answer while it finishes one, which reloads AppArmor profiles and can take
+    /// minutes on a slow host.
+    private func mergeProgress(on disk: MachineDisk, of domain: Domain, last: UInt64?) throws -> UInt64? {
+        do {
+            return try domain.blockJobProgress(on: disk.target)
+        } catch {
+            guard error.code == .operationTimeout else { throw error }
+            return last ?? 0
         }
     }
 

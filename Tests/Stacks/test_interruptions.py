@@ -39,15 +39,14 @@ def test_pytest_removes_its_swarm_after_sigterm(tmp_path: Path, monkeypatch: pyt
 #: Ignores SIGTERM, and leaves a child behind.
 STUBBORN = "trap '' TERM; sleep 600 & echo $! >began.part; mv began.part began; wait"
 WAIT = f"subprocess.run({STUBBORN!r}, shell=True)"
+SLOW_TEARDOWN = (
+    f"@pytest.fixture\ndef slow(swarm):\n    try:\n        yield\n        {WAIT}\n    except BaseException:\n        time.sleep(600)\n"
+)
 PHASES = {
     "collection": ("", f"{WAIT}\ndef test_it(swarm): pass"),
     "set-up": ("setup: [{on: host, run: 'sleep 600 & echo $! >began.part; mv began.part began; wait'}]", "def test_it(swarm): pass"),
     "test": ("", f"def test_it(swarm): {WAIT}"),
-    "teardown": (
-        "",
-        f"@pytest.fixture\ndef slow(swarm):\n    try:\n        yield\n        {WAIT}\n    except BaseException:\n        time.sleep(600)\n"
-        "def test_it(slow): pass",
-    ),
+    "teardown": ("", f"{SLOW_TEARDOWN}def test_it(slow): pass"),
 }
 
 

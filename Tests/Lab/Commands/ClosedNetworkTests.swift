@@ -91,7 +91,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("db", "with a port"), ("db:0", "with a port"), ("localhost:5432", "allow host:5432"), ("db:1 accept", "with a port"),
+        ("db", "HOST:PORT"), ("db:0", "HOST:PORT"), ("localhost:5432", "allow host:5432"), ("db:1 accept", "HOST:PORT"),
         ("postgres://anna:secret@db:5432", "a URL cannot"), ("[::1]:80", "IPv4"),
     ])
     func `a wrong target is explained`(target: String, cause: String) async throws {

@@ -79,7 +79,7 @@ def test_validate_rejects_a_version_without_a_digest_and_its_command_solves_that
     sh(f"mkdir -p docker {folder}; cp /usr/bin/true docker/dockerd; tar -czf {folder}/docker-29.10.2.tgz docker")
     monkeypatch.setenv("SWARMLAB_ENGINE_MIRROR", f"http://127.0.0.1:{server}")
     monkeypatch.setenv("MACHINE_CACHE_PATH", str(Path("cache").absolute()))
-    Path("new.yaml").write_text("name: new\nmachines:\n  a: {engine: {version: 29}}\n")
+    Path("new.yaml").write_text("name: new\nmachines:\n  a: {role: none, engine: {version: 29}}\n")
     Path("upgrade.yaml").write_text("name: upgrade\nmanagers: 1\nsteps:\n  - upgrade: 29\n")
     assert sh("lab validate upgrade.yaml", status=1).startswith("upgrade.yaml:4:")
     command = sh("lab validate new.yaml", status=1).partition("run: ")[2].splitlines()[0]

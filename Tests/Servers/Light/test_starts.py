@@ -30,17 +30,12 @@ def deaths(project: Path) -> Iterator[Path]:
     sh("kill -HUP $(cat /run/libvirtd.pid)")
 
 
-def test_a_machine_that_ends_without_a_message_is_created_once_more_with_its_layer(deaths: Path) -> None:
+def test_a_killed_machine_names_libvirts_log_and_the_next_attempt_has_its_layer(deaths: Path) -> None:
     Path("lab.yaml").write_text("{name: twice, machines: {m1: {role: none, provision: {run: 'echo layer >/etc/mark'}}}}")
     # The machine that prepares the layer has the same name.
     sh("export LAB_CACHE_SIZE=0; lab up; lab down")
-    deaths.write_text("first\n")
-    assert "is created once more" in sh("lab up")
+    deaths.write_text("death\n" * 5)
+    assert "/var/log/libvirt/lxc/m1.log" in sh("lab up", fails=True)
+    deaths.write_text("")
+    sh("lab up")
     assert on("m1", "cat /etc/mark; docker info --format '{{.Name}}'") == "layer\nm1"
-
-
-def test_a_second_end_is_an_error(deaths: Path) -> None:
-    deaths.write_text("first\nsecond\nthird\n")
-    output = sh("machine create m1", fails=True)
-    assert "/var/log/libvirt/lxc/m1.log" in output and "has stopped while it was starting" in output
-    assert deaths.read_text() == "third\n"

@@ -108,7 +108,7 @@ struct ContainerDriver: DomainDriver {
     }
 
     /// The command that shows the end of libvirt's log of the container.
-    private var logCommand: String { "sudo tail /var/log/libvirt/lxc/\(domainName).log" }
+    var logCommand: String { "sudo tail /var/log/libvirt/lxc/\(domainName).log" }
 
     func shell() async throws -> any GuestShell { SSHShell(client: client) }
 

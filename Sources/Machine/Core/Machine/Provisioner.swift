@@ -181,8 +181,9 @@ struct Provisioner: Sendable {
             let limit = min(max((SuspendingClock.now - start) / 2, .milliseconds(100)), .seconds(2))
             if await TCPProbe.connects(host: client.host, port: client.port, timeout: limit) { return true }
             guard configuration.domainUUID != nil, (try? await machine.state()) == .stopped else { return nil }
-            throw FinalError(
-                underlying: MachineError.failed(await explain("\"\(machine.name)\" has stopped while it was starting.")))
+            let hint = (machine.driver as? ContainerDriver).map { " libvirt's log may have the reason: \($0.logCommand)" } ?? ""
+            let text = await explain("\"\(machine.name)\" has stopped while it was starting.\(hint)")
+            throw FinalError(underlying: MachineError.failed(text))
         }
         guard outcome.result != nil else {
             throw MachineError.timedOut(

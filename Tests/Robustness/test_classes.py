@@ -31,7 +31,7 @@ def test_a_class_grows_and_ends_while_its_web_ui_is_open() -> None:
 def test_repeating_the_command_retries_a_lab_that_has_failed() -> None:
     Path("lab.yaml").write_text("name: life\nstandIns: true\nmachines: {m1: {role: none}}\n")
     try:
-        with failures.full(failures.POOL, 1 << 20):
+        with failures.full(failures.POOL):
             assert "repeat the command" in sh(f"{UP} 1", fails=True)
         assert "can begin" in sh(f"{UP} 1")
     finally:

@@ -53,7 +53,7 @@ extension LibvirtDriver {
         }
     }
 
-    /// Returns nil once the merge has ended. libvirt does not answer while it finishes one, which reloads AppArmor profiles and can take
+    /// Returns nil once the merge has ended. The query times out while libvirt finishes one, which reloads AppArmor profiles and can take
     /// minutes on a slow host.
     private func mergeProgress(on disk: MachineDisk, of domain: Domain, last: UInt64?) throws -> UInt64? {
         do {

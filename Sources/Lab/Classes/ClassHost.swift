@@ -114,19 +114,19 @@ public struct ClassHost: Sendable {
     func checkOnceMore(_ name: String) async throws {
         // The host may not have begun the class yet.
         guard try await status(of: name)?.seats.isEmpty == false else { return }
-        try await send(UUID().uuidString, to: name, expecting: "checked the exercises")
+        try await send(ClassRequest(.checkExercises), to: name, expecting: "checked the exercises")
     }
 
     /// Lets the host start its failed labs again, and waits until its status no longer has their earlier errors.
     func retryFailedLabs(_ name: String) async throws {
         guard try await status(of: name)?.seats.contains(where: { $0.phase != .ready }) == true else { return }
-        try await send(ClassStatus.retryPrefix + UUID().uuidString, to: name, expecting: "retried its failed labs")
+        try await send(ClassRequest(.retryFailedLabs), to: name, expecting: "retried its failed labs")
     }
 
-    private func send(_ request: String, to name: String, expecting outcome: String) async throws {
-        try await run(Self.script("check", name), input: Data(request.utf8))
+    private func send(_ request: ClassRequest, to name: String, expecting outcome: String) async throws {
+        try await run(Self.script("check", name), input: Data(request.token.utf8))
         var polling = Polling(within: .seconds(90), every: .milliseconds(500))
-        while try await status(of: name)?.checked != request {
+        while try await status(of: name)?.checked != request.token {
             guard try await polling.next() else {
                 throw LabError(
                     "\(self.name) has not \(outcome) in time; after its restart, lab class up resumes the class")

@@ -76,9 +76,6 @@ public struct ClassStatus: Codable, Sendable, Equatable {
     /// The last request for a check that all seats have followed. See ``ClassStore/checkRequest()``.
     public var checked: String?
 
-    /// Marks a request that retries the failed seats instead of checking the exercises.
-    public static let retryPrefix = "retry-"
-
     public init(seats: [Seat] = [], address: String = "", fingerprint: String = "", localPort: Int = 0) {
         self.seats = seats
         self.address = address

@@ -154,15 +154,15 @@ public actor Classroom {
     private func followCheckRequests() async throws {
         while true {
             try await Time.sleep(for: .milliseconds(500))
-            guard let request = store.checkRequest(), request != status.checked else { continue }
+            guard let request = store.checkRequest().map(ClassRequest.init), request.token != status.checked else { continue }
             let seats = places.values.map(\.seat)
             await withDiscardingTaskGroup { group in
                 for seat in seats {
-                    group.addTask { await request.hasPrefix(ClassStatus.retryPrefix) ? seat.retry() : seat.checkOnceMore() }
+                    group.addTask { await request.action == .retryFailedLabs ? seat.retry() : seat.checkOnceMore() }
                 }
             }
             await report()
-            announce { $0.checked = request }
+            announce { $0.checked = request.token }
         }
     }
 

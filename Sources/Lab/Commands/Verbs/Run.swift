@@ -66,8 +66,13 @@ struct Run: LabVerb {
     @Option(help: ArgumentHelp("Run only steps whose name matches this regular expression.", valueName: "pattern"))
     var step: String?
 
-    @Flag(help: "Do not test the typical mistakes and the alternative solutions that a lesson describes.")
-    var noMistakes = false
+    @Flag(
+        inversion: .prefixedNo,
+        help: """
+            Also test the typical mistakes and the alternative solutions that a lesson describes. On by default, except for the lessons \
+            that come with Swarmlab.
+            """)
+    var mistakes: Bool?
 
     @Flag(
         help: """
@@ -221,7 +226,8 @@ struct Run: LabVerb {
         let failures = FailureRecorder.Options(
             artifacts: try artifactFolder(for: up, system: system), savesMachines: onFailure == .checkpoint)
         let stream = format == .json ? CommandContext.Stream.errors : .output
-        let printer = ProgressPrinter(file: try options.find(lab).file.shownPath, stream: stream)
+        let found = try options.find(lab)
+        let printer = ProgressPrinter(file: found.file.shownPath, stream: stream)
         return try await options.withLockedLab(lab, flags: flags, inheriting: original, progress: printer) {
             workspace, progress in
             if isTest, case let topology = workspace.topology, !topology.members.isEmpty {
@@ -233,7 +239,7 @@ struct Run: LabVerb {
             var runner = LabRunner.Options(
                 continues: continues, only: try selection.map { try Pattern($0) }, timeout: timeout?.duration,
                 createsCheckpoints: checkpointSteps, failures: failures, scripts: scripts)
-            runner.makesMistakes = !noMistakes
+            runner.makesMistakes = mistakes ?? !found.isShipped
             runner.triesUndo = undo
             if variants { runner.variants = try Pattern(step ?? "^") }
             if !command.isEmpty { runner.command = TestCommand(command, printsToErrors: format == .json) { progress.finish() } }

@@ -7,8 +7,12 @@ struct DaemonFile {
     typealias Lists = [String: [String]]
 
     static let path = "/etc/docker/daemon.json"
-    /// A copy of this program's entries. `/usr/lib/swarmlab/restore-lists` (images/node) adds them to a file that was written anew.
+    /// A copy of this program's entries. The script at ``restoreScriptPath`` adds them to a file that was written anew.
     static let copyPath = "/etc/docker/machine.json"
+    static let restoreScriptPath = "/usr/lib/swarmlab/restore-lists"
+
+    /// The script of the current guest image. It has to recognize every entry that this release adds.
+    static var restoreScript: String { String(decoding: PackageResources.restore_lists_sh, as: UTF8.self) }
 
     private var text: String
     private var members: [String: Any]

@@ -21,6 +21,8 @@ struct ProvisioningScript: Sendable {
     var settings = GuestSettings()
     /// The entries of this program in the present `daemon.json`.
     var formerLists: DaemonFile.Lists = [:]
+    /// True replaces the guest's ``DaemonFile/restoreScript``, which may be that of an earlier release.
+    var updatesRestoreScript = false
 
     func text() throws -> String {
         let daemon = try daemonJSON()
@@ -37,6 +39,7 @@ struct ProvisioningScript: Sendable {
             Self.call("set_hosts_line", [ownLine, Self.hostsLine(hostname, address: address)]),
         ].compactMap(\.self)
         if settings.hasTLSProxy { lines.append(Self.put(0o644, DaemonFile.copyPath, try engine.listsJSON())) }
+        if updatesRestoreScript { lines.append(Self.put(0o755, DaemonFile.restoreScriptPath, DaemonFile.restoreScript)) }
         lines.append("changed=")
         // On other hosts the file belongs to the owner. Without lists of the same name, it stays as it is.
         if settings.hasTLSProxy || settings.daemon != nil { lines.append(Self.put(0o644, DaemonFile.path, daemon)) }

@@ -64,7 +64,8 @@ struct Provisioner: Sendable {
             hostname: machine.name, address: machine.driver.managesLogin ? configuration.ipAddress : nil, login: try login(),
             nameServer: configuration.system == nil ? gateway : nil, authority: try text("ca.pem"),
             certificate: try text("server.pem"),
-            key: try text("server-key.pem"), engine: engine, settings: present, formerLists: formerLists)
+            key: try text("server-key.pem"), engine: engine, settings: present, formerLists: formerLists,
+            updatesRestoreScript: configuration.system == nil && engine.isMirrorInsecure)
         do {
             try await shell.check(try script.text(), doing: "provisioning \"\(machine.name)\"", timeout: timeout)
         } catch let error as CommandError {

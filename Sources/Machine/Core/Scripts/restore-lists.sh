@@ -1,0 +1,1 @@
+../../../../images/node/root/usr/lib/swarmlab/restore-lists

@@ -1,120 +1,73 @@
 // swift-tools-version: 6.3
 import PackageDescription
 
-/// Settings of every target. Warnings are errors only in debug builds, so that a newer compiler does not stop a user's `make lab`.
-let settings: [SwiftSetting] = [
-    .swiftLanguageMode(.v6),
-    .enableUpcomingFeature("ExistentialAny"),
-    .treatAllWarnings(as: .error, .when(configuration: .debug)),
-]
-
-/// The shell programs of a target. They become constants of its `PackageResources`, so that each program remains one file.
-let scripts: [Resource] = [.embedInCode("Scripts")]
-
-let nio: [Target.Dependency] = [
-    .product(name: "NIOCore", package: "swift-nio"),
-    .product(name: "NIOPosix", package: "swift-nio"),
-]
-let tls: [Target.Dependency] = [.product(name: "NIOSSL", package: "swift-nio-ssl")]
-let certificates: [Target.Dependency] = [
-    .product(name: "X509", package: "swift-certificates"),
-    .product(name: "SwiftASN1", package: "swift-asn1"),
-]
-let grpc: [Target.Dependency] = [
-    .product(name: "GRPCCore", package: "grpc-swift-2"),
-    .product(name: "GRPCProtobuf", package: "grpc-swift-protobuf"),
-    .product(name: "SwiftProtobuf", package: "swift-protobuf"),
-]
-let crypto: [Target.Dependency] = [.product(name: "Crypto", package: "swift-crypto")]
-let yaml: [Target.Dependency] = [.product(name: "Yams", package: "Yams")]
-let logging: [Target.Dependency] = [.product(name: "Logging", package: "swift-log")]
-let recordedLogs: [Target.Dependency] = [.product(name: "InMemoryLogging", package: "swift-log")]
-
-/// Links debug builds statically, so that they run where Swift is not installed. Release builds use `--static-swift-stdlib`.
-func standalone(_ libraries: [String]) -> [LinkerSetting] {
-    [.unsafeFlags(["-static-stdlib"], .when(configuration: .debug))]
-        + libraries.map { .linkedLibrary($0, .when(configuration: .debug)) }
-}
 let foundationEssentials = ["_FoundationCShims", "_FoundationCollections", "swiftSynchronization"]
 let foundation = foundationEssentials + ["CoreFoundation", "_FoundationICU", "stdc++"]
 
-// Four programs and the modules that they share. A target imports only targets of its own program that are listed below it, and shared
-// ones. Only `lab` also uses another program's: it creates machines with those of `machine`. All imports of a target are among its dependencies:
-// see scripts/lint/imports.
+// Four programs and the modules that they share. A target imports only shared targets, and targets of its own program that are
+// listed below it. The exception is `lab`, which also uses those of `machine`.
 let package = Package(
     name: "swarmlab",
     platforms: [.macOS(.v15)],
-    products: [
-        .executable(name: "machine", targets: ["machine"]),
-        .executable(name: "lab", targets: ["lab"]),
-        .executable(name: "swarmd", targets: ["swarmd"]),
-        .executable(name: "swarm", targets: ["swarm"]),
-    ],
+    products: ["machine", "lab", "swarmd", "swarm"].map { .executable(name: $0, targets: [$0]) },
     dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-        .package(url: "https://github.com/apple/swift-async-algorithms", from: "1.1.4"),
-        // TrustRoots.swift uses an SPI, which any version may change.
+        .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-asn1", exact: "1.7.4"),
+        .package(url: "https://github.com/apple/swift-async-algorithms", exact: "1.1.4"),
         .package(url: "https://github.com/apple/swift-certificates", exact: "1.21.1"),
-        .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-asn1", from: "1.7.4"),
-        .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
-        .package(url: "https://github.com/apple/swift-nio-extras", from: "1.35.2"),
-        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
-        // Without the default traits: one of them links all of Foundation and ICU into swarmd (30 MB).
-        .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0", traits: []),
-        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/grpc/grpc-swift-2", from: "2.4.3"),
-        .package(url: "https://github.com/grpc/grpc-swift-nio-transport", from: "2.9.2"),
-        .package(url: "https://github.com/grpc/grpc-swift-protobuf", from: "2.4.1"),
-        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
-        .package(url: "https://github.com/swiftcsv/SwiftCSV", from: "0.10.0"),
-        .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
+        .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
+        .package(url: "https://github.com/apple/swift-crypto", exact: "4.5.2"),
+        .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
+        .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
+        .package(url: "https://github.com/apple/swift-nio-extras", exact: "1.35.2"),
+        .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
+        // One of the default traits would link all of Foundation and ICU into swarmd (30 MB).
+        .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0", traits: []),
+        .package(url: "https://github.com/grpc/grpc-swift-2", exact: "2.4.3"),
+        .package(url: "https://github.com/grpc/grpc-swift-nio-transport", exact: "2.9.2"),
+        .package(url: "https://github.com/grpc/grpc-swift-protobuf", exact: "2.4.1"),
+        .package(url: "https://github.com/jpsim/Yams", exact: "6.2.2"),
+        .package(url: "https://github.com/swiftcsv/SwiftCSV", exact: "0.10.0"),
+        .package(url: "https://github.com/swiftlang/swift-subprocess", exact: "1.0.2"),
     ],
     targets: [
         // MARK: machine — docker-machine on libvirt/QEMU
 
-        .executableTarget(
-            name: "machine", dependencies: ["MachineCommands"], path: "Sources/Machine/Program", swiftSettings: settings,
-            linkerSettings: standalone(foundation)),
-        .target(
-            name: "MachineCommands",
-            dependencies: [
+        program("machine", at: "Sources/Machine/Program", uses: ["MachineCommands"], optimized: false, links: foundation),
+        module(
+            "MachineCommands", at: "Sources/Machine/Commands",
+            uses: [
                 "MachineCore", "MachineRegistry", "MachineHost", "MachineModel", "Processes", "GoTemplate", "GoFlags",
                 "SwarmlabVersion", "Basics", "IPAddresses",
-            ],
-            path: "Sources/Machine/Commands", swiftSettings: settings),
+            ], optimized: false),
         // Machines on libvirt: drivers, templates, disks, networks, provisioning, checkpoints.
-        .target(
-            name: "MachineCore",
-            dependencies: [
+        module(
+            "MachineCore", at: "Sources/Machine/Core",
+            uses: [
                 "MachineRegistry", "MachineFolders", "MachineHost", "MachineModel", "Migration", "Libvirt", "DockerAPI",
                 "DockerAPIClient", "IPAddresses", "NameService", "Processes", "GoFlags", "GoTemplate", "Basics", "PortProbing",
-                .product(name: "X509", package: "swift-certificates"), .product(name: "CryptoExtras", package: "swift-crypto"),
-            ] + crypto + nio + logging,
-            path: "Sources/Machine/Core", resources: scripts, swiftSettings: settings),
+                .x509, .cryptoExtras, .crypto, .nioCore, .nioPosix, .logging,
+            ], embeds: "Scripts", optimized: false),
         // The machines' mirror of Docker Hub, with loaded images and stand-ins.
-        .target(
-            name: "MachineRegistry",
-            dependencies: [
-                "MachineHost", "MachineModel", "DockerAPI", "Processes", "Basics", "PortProbing",
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + crypto + nio,
-            path: "Sources/Machine/Registry", resources: scripts, swiftSettings: settings),
+        module(
+            "MachineRegistry", at: "Sources/Machine/Registry",
+            uses: [
+                "MachineHost", "MachineModel", "DockerAPI", "Processes", "Basics", "PortProbing", .http, .crypto, .nioCore,
+                .nioPosix,
+            ], embeds: "Scripts"),
         // The SFTP server behind shared folders.
-        .target(name: "MachineFolders", dependencies: nio, path: "Sources/Machine/Folders", swiftSettings: settings),
+        module("MachineFolders", at: "Sources/Machine/Folders", uses: [.nioCore, .nioPosix]),
         // Files and processes on the host: the store, the image cache, locks. Knows nothing of libvirt's API.
-        .target(
-            name: "MachineHost", dependencies: ["MachineModel", "DockerAPI", "Processes", "Basics"] + crypto,
-            path: "Sources/Machine/Host",
-            swiftSettings: settings),
+        module(
+            "MachineHost", at: "Sources/Machine/Host", uses: ["MachineModel", "DockerAPI", "Processes", "Basics", .crypto],
+            optimized: false),
         // Errors, names, requests for machines, and their stored configuration.
-        .target(
-            name: "MachineModel", dependencies: ["DockerAPI", "GoTemplate", "IPAddresses"] + crypto,
-            path: "Sources/Machine/Model", resources: [.embedInCode("systems.txt")], swiftSettings: settings),
-        // QEMU's migration streams. They have a million records, so debug builds optimize this target, too.
-        .target(name: "Migration", path: "Sources/Machine/Migration", swiftSettings: settings + [.unsafeFlags(["-O"])]),
-        .target(name: "Libvirt", dependencies: ["CLibvirt"], path: "Sources/Machine/Libvirt", swiftSettings: settings),
+        module(
+            "MachineModel", at: "Sources/Machine/Model", uses: ["DockerAPI", "GoTemplate", "IPAddresses", .crypto],
+            embeds: "systems.txt", optimized: false),
+        // QEMU's migration streams. They have a million records.
+        module("Migration", at: "Sources/Machine/Migration"),
+        module("Libvirt", at: "Sources/Machine/Libvirt", uses: ["CLibvirt"], optimized: false),
         // libvirt's functions. The library is loaded when the first one is called.
         .target(
             name: "CLibvirt", path: "Sources/Machine/CLibvirt",
@@ -122,406 +75,433 @@ let package = Package(
 
         // MARK: lab — clusters and scenarios from YAML
 
-        .executableTarget(
-            name: "lab", dependencies: ["LabCore", "LabCommands"], path: "Sources/Lab/Program", swiftSettings: settings,
-            linkerSettings: standalone(foundation)),
-        .target(
-            name: "LabCommands",
-            dependencies: [
+        program("lab", at: "Sources/Lab/Program", uses: ["LabCore", "LabCommands"], optimized: false, links: foundation),
+        module(
+            "LabCommands", at: "Sources/Lab/Commands",
+            uses: [
                 "LabPage", "LabClasses", "LabSurvival", "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore",
-                "MachineHost", "MachineModel", "GoFlags", "Processes", "SwarmlabVersion", "Basics",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ],
-            path: "Sources/Lab/Commands", swiftSettings: settings),
+                "MachineHost", "MachineModel", "GoFlags", "Processes", "SwarmlabVersion", "Basics", .argumentParser,
+            ], optimized: false),
         // The pages of labs and classes, for browsers.
-        .target(
-            name: "LabPage",
-            dependencies: [
-                "LabClasses", "LabCore", "LabFile", "MachineHost", "DockerAPI", "Processes", "HTTPFraming",
-                .product(name: "NIOHTTP1", package: "swift-nio"), .product(name: "NIOWebSocket", package: "swift-nio"),
-            ] + crypto + nio + tls,
-            path: "Sources/Lab/Page", swiftSettings: settings),
+        module(
+            "LabPage", at: "Sources/Lab/Page",
+            uses: [
+                "LabClasses", "LabCore", "LabFile", "MachineHost", "DockerAPI", "Processes", "HTTPFraming", .http, .webSocket,
+                .crypto, .nioCore, .nioPosix, .tls,
+            ], optimized: false),
         // A lab for each student, on one or several hosts.
-        .target(
-            name: "LabClasses",
-            dependencies: [
+        module(
+            "LabClasses", at: "Sources/Lab/Classes",
+            uses: [
                 "LabCore", "LabHosts", "LabFile", "MachineCore", "MachineRegistry", "MachineHost", "MachineModel", "Processes",
-                "Basics", "PortProbing",
-                .product(name: "SwiftCSV", package: "SwiftCSV"),
-            ] + crypto + nio,
-            path: "Sources/Lab/Classes", resources: scripts, swiftSettings: settings),
+                "Basics", "PortProbing", .csv, .crypto, .nioCore, .nioPosix,
+            ], embeds: "Scripts", optimized: false),
         // `lab try --survive`: updates and faults for a stack, with advice and reports.
-        .target(
-            name: "LabSurvival",
-            dependencies: [
+        module(
+            "LabSurvival", at: "Sources/Lab/Survival",
+            uses: [
                 "LabCore", "LabHosts", "LabCompose", "LabFile", "MachineCore", "MachineHost", "MachineModel", "DockerAPI",
-                "Processes", "Basics", .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + crypto + nio + tls + yaml,
-            path: "Sources/Lab/Survival", resources: scripts, swiftSettings: settings),
+                "Processes", "Basics", .http, .crypto, .nioCore, .nioPosix, .tls, .yaml,
+            ], embeds: "Scripts", optimized: false),
         // Labs on machines: their life cycle, steps, faults, checkpoints and lessons.
-        .target(
-            name: "LabCore",
-            dependencies: [
+        module(
+            "LabCore", at: "Sources/Lab/Core",
+            uses: [
                 "LabCompose", "LabFile", "MachineCore", "MachineRegistry", "MachineHost", "MachineModel", "Libvirt", "DockerAPI",
-                "DockerAPIClient", "IPAddresses", "Processes", "CSystemCalls", "Basics",
-            ]
-                + crypto + yaml + nio + tls,
-            path: "Sources/Lab/Core", resources: scripts, swiftSettings: settings),
+                "DockerAPIClient", "IPAddresses", "Processes", "CSystemCalls", "Basics", .crypto, .yaml, .nioCore, .nioPosix,
+                .tls,
+            ], embeds: "Scripts", optimized: false),
         // Other computers, through SSH.
-        .target(
-            name: "LabHosts",
-            dependencies: ["LabFile", "MachineRegistry", "MachineHost", "MachineModel", "Processes", "Basics"] + crypto + yaml,
-            path: "Sources/Lab/Hosts",
-            resources: scripts, swiftSettings: settings),
+        module(
+            "LabHosts", at: "Sources/Lab/Hosts",
+            uses: ["LabFile", "MachineRegistry", "MachineHost", "MachineModel", "Processes", "Basics", .crypto, .yaml],
+            embeds: "Scripts", optimized: false),
         // Compose files, converted to stacks.
-        .target(
-            name: "LabCompose", dependencies: ["LabFile", "MachineModel", "Processes"] + yaml, path: "Sources/Lab/Compose",
-            swiftSettings: settings),
+        module("LabCompose", at: "Sources/Lab/Compose", uses: ["LabFile", "MachineModel", "Processes", .yaml], optimized: false),
         // The lab file and its meaning: machines, steps, kinds of faults and of expectations. Touches no machine.
-        .target(
-            name: "LabFile", dependencies: ["MachineModel", "Processes", "Basics", "IPAddresses"] + crypto + yaml,
-            path: "Sources/Lab/File", resources: scripts,
-            swiftSettings: settings, linkerSettings: [.linkedLibrary("_FoundationICU")]),
+        module(
+            "LabFile", at: "Sources/Lab/File", uses: ["MachineModel", "Processes", "Basics", "IPAddresses", .crypto, .yaml],
+            embeds: "Scripts", optimized: false, links: ["_FoundationICU"]),
 
         // MARK: swarmd — the orchestrator in every machine
 
-        .executableTarget(
-            name: "swarmd",
-            dependencies: [
-                "SwarmGateway", "SwarmNodeRuntime", "DockerAPI", "SwarmlabVersion", "SwarmAgent", "Processes",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ] + nio + logging,
-            path: "Sources/Swarmd/Program", swiftSettings: settings,
-            linkerSettings: standalone(foundationEssentials)),
+        program(
+            "swarmd", at: "Sources/Swarmd/Program",
+            uses: [
+                "SwarmGateway", "SwarmNodeRuntime", "DockerAPI", "SwarmlabVersion", "SwarmAgent", "Processes", .argumentParser,
+                .nioCore, .nioPosix, .logging,
+            ]),
         // Init, join, leave and role changes of one node.
-        .target(
-            name: "SwarmNodeRuntime",
-            dependencies: [
+        module(
+            "SwarmNodeRuntime", at: "Sources/Swarmd/Node",
+            uses: [
                 "SwarmManager", "SwarmAgent", "SwarmGateway", "SwarmSupport", "Netlink", "DockerAPI", "IPAddresses", "SwarmModel",
                 "SwarmRPC", "SwarmSecurity", "SwarmStore", "NFTables", "Processes", "Basics", "HTTPFraming", "PortProbing",
-            ] + nio + logging,
-            path: "Sources/Swarmd/Node", swiftSettings: settings),
+                .nioCore, .nioPosix, .logging,
+            ]),
         // The Docker Engine API: serves the swarm's endpoints, proxies the others to the engine.
-        .target(
-            name: "SwarmGateway",
-            dependencies: [
+        module(
+            "SwarmGateway", at: "Sources/Swarmd/Gateway",
+            uses: [
                 "DockerAPI", "DockerAPIClient", "DockerAPIServer", "SwarmModel", "SwarmSupport", "IPAddresses", "HTTPFraming",
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + nio + tls + logging,
-            path: "Sources/Swarmd/Gateway", swiftSettings: settings),
-        .target(
-            name: "SwarmManager",
-            dependencies: [
+                .http, .nioCore, .nioPosix, .tls, .logging,
+            ]),
+        module(
+            "SwarmManager", at: "Sources/Swarmd/Manager",
+            uses: [
                 "Orchestration", "SwarmStore", "SwarmSecurity", "SwarmModel", "SwarmRPC", "SwarmSupport", "DockerAPI",
-                "IPAddresses", "PortProbing", .product(name: "AsyncAlgorithms", package: "swift-async-algorithms"),
-            ] + logging,
-            path: "Sources/Swarmd/Manager", swiftSettings: settings),
+                "IPAddresses", "PortProbing", .asyncAlgorithms, .logging,
+            ]),
         // Scheduling, reconciliation and updates, as pure functions.
-        .target(
-            name: "Orchestration",
-            dependencies: ["SwarmModel", "DockerAPI", "IPAddresses", .product(name: "HeapModule", package: "swift-collections")],
-            path: "Sources/Swarmd/Orchestration", swiftSettings: settings),
-        .target(
-            name: "SwarmStore",
-            dependencies: [
-                "SwarmSecurity", "SwarmSupport", "EtcdRPC", "DockerAPIClient", "Processes", "CSystemCalls",
-                .product(name: "GRPCNIOTransportHTTP2Posix", package: "grpc-swift-nio-transport"),
-                .product(name: "NIOConcurrencyHelpers", package: "swift-nio"),
-            ] + nio + logging,
-            path: "Sources/Swarmd/Store", swiftSettings: settings),
+        module("Orchestration", at: "Sources/Swarmd/Orchestration", uses: ["SwarmModel", "DockerAPI", "IPAddresses", .heap]),
+        module(
+            "SwarmStore", at: "Sources/Swarmd/Store",
+            uses: [
+                "SwarmSecurity", "SwarmSupport", "EtcdRPC", "DockerAPIClient", "Processes", "CSystemCalls", .grpcTransport,
+                .nioLocks, .nioCore, .nioPosix, .logging,
+            ]),
         // The part of etcd's API that the store uses.
-        .target(
-            name: "EtcdRPC", dependencies: grpc, path: "Sources/Swarmd/EtcdRPC", exclude: ["Protocol"], swiftSettings: settings),
-        .target(
-            name: "SwarmAgent",
-            dependencies: [
+        module("EtcdRPC", at: "Sources/Swarmd/EtcdRPC", uses: [.grpc, .grpcProtobuf, .protobuf], excludes: "Protocol"),
+        module(
+            "SwarmAgent", at: "Sources/Swarmd/Agent",
+            uses: [
                 "DockerAPIClient", "SwarmSecurity", "SwarmModel", "SwarmRPC", "SwarmSupport", "NameService", "Netlink",
-                "NFTables", "GoTemplate", "CMount", "CSystemCalls", "DockerAPI", "IPAddresses", "Processes", "Basics",
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + nio + logging,
-            path: "Sources/Swarmd/Agent", resources: scripts, swiftSettings: settings),
+                "NFTables", "GoTemplate", "CMount", "CSystemCalls", "DockerAPI", "IPAddresses", "Processes", "Basics", .http,
+                .nioCore, .nioPosix, .logging,
+            ], embeds: "Scripts"),
         .systemLibrary(name: "CMount", path: "Sources/Swarmd/CMount"),
-        .target(
-            name: "Netlink", dependencies: ["CNetlink", "SwarmModel", "IPAddresses"], path: "Sources/Swarmd/Network/Netlink",
-            swiftSettings: settings),
+        module("Netlink", at: "Sources/Swarmd/Network/Netlink", uses: ["CNetlink", "SwarmModel", "IPAddresses"]),
         .systemLibrary(name: "CNetlink", path: "Sources/Swarmd/Network/CNetlink"),
-        .target(
-            name: "NFTables", dependencies: ["Processes"],
-            path: "Sources/Swarmd/Network/NFTables", swiftSettings: settings),
+        module("NFTables", at: "Sources/Swarmd/Network/NFTables", uses: ["Processes"]),
         // The protocol between managers and agents: gRPC over mutual TLS.
-        .target(
-            name: "SwarmRPC",
-            dependencies: [
-                "IPAddresses", "SwarmSecurity", "SwarmSupport", "DockerAPI", "SwarmModel",
-                .product(name: "GRPCNIOTransportHTTP2Posix", package: "grpc-swift-nio-transport"),
-                .product(name: "NIOCertificateReloading", package: "swift-nio-extras"),
-            ] + grpc + nio + tls + certificates,
-            path: "Sources/Swarmd/RPC", exclude: ["Protocol"], swiftSettings: settings),
-        .target(
-            name: "SwarmSecurity",
-            dependencies: ["SwarmModel", "DockerAPI", "IPAddresses", .product(name: "Crypto", package: "swift-crypto")]
-                + certificates + tls,
-            path: "Sources/Swarmd/Security", swiftSettings: settings),
+        module(
+            "SwarmRPC", at: "Sources/Swarmd/RPC",
+            uses: [
+                "IPAddresses", "SwarmSecurity", "SwarmSupport", "DockerAPI", "SwarmModel", .grpcTransport, .certificateReloading,
+                .grpc, .grpcProtobuf, .protobuf, .nioCore, .nioPosix, .tls, .x509, .asn1,
+            ], excludes: "Protocol"),
+        module(
+            "SwarmSecurity", at: "Sources/Swarmd/Security",
+            uses: ["SwarmModel", "DockerAPI", "IPAddresses", .crypto, .x509, .asn1, .tls]),
         // The objects in the store.
-        .target(
-            name: "SwarmModel", dependencies: ["DockerAPI", "GoTemplate", "IPAddresses", "SwarmlabVersion"],
-            path: "Sources/Swarmd/Model", swiftSettings: settings),
+        module("SwarmModel", at: "Sources/Swarmd/Model", uses: ["DockerAPI", "GoTemplate", "IPAddresses", "SwarmlabVersion"]),
         // Timeouts and task executors, for all of swarmd.
-        .target(name: "SwarmSupport", path: "Sources/Swarmd/Support", swiftSettings: settings),
+        module("SwarmSupport", at: "Sources/Swarmd/Support"),
 
         // MARK: swarm — classic Swarm, many engines as one Docker host
 
-        .executableTarget(
-            name: "swarm",
-            dependencies: [
+        program(
+            "swarm", at: "Sources/Classic/Program",
+            uses: [
                 "ClassicManager", "DockerAPI", "GoFlags", "GoTemplate", "IPAddresses", "Processes", "ClassicDiscovery",
-                "ClassicScheduling", "DockerAPIClient", "DockerAPIServer", "Basics",
-            ] + nio + logging,
-            path: "Sources/Classic/Program", swiftSettings: settings, linkerSettings: standalone(foundationEssentials)),
+                "ClassicScheduling", "DockerAPIClient", "DockerAPIServer", "Basics", .nioCore, .nioPosix, .logging,
+            ]),
         // The Docker Engine API of the whole cluster.
-        .target(
-            name: "ClassicManager",
-            dependencies: [
+        module(
+            "ClassicManager", at: "Sources/Classic/Manager",
+            uses: [
                 "ClassicDiscovery", "ClassicScheduling", "DockerAPI", "DockerAPIClient", "DockerAPIServer", "IPAddresses",
-                "Basics", "HTTPFraming",
-            ]
-                + nio + tls + logging,
-            path: "Sources/Classic/Manager", swiftSettings: settings),
+                "Basics", "HTTPFraming", .nioCore, .nioPosix, .tls, .logging,
+            ]),
         // Addresses of engines from lists, files and key-value stores.
-        .target(
-            name: "ClassicDiscovery",
-            dependencies: ["DockerAPI", "DockerAPIClient", "IPAddresses", .product(name: "NIOHTTP1", package: "swift-nio")] + nio
-                + tls,
-            path: "Sources/Classic/Discovery", swiftSettings: settings),
+        module(
+            "ClassicDiscovery", at: "Sources/Classic/Discovery",
+            uses: ["DockerAPI", "DockerAPIClient", "IPAddresses", .http, .nioCore, .nioPosix, .tls]),
         // Filters and strategies, as pure functions.
-        .target(
-            name: "ClassicScheduling", dependencies: ["DockerAPI"], path: "Sources/Classic/Scheduling", swiftSettings: settings),
+        module("ClassicScheduling", at: "Sources/Classic/Scheduling", uses: ["DockerAPI"]),
 
         // MARK: Shared
 
         // Serves the Docker Engine API, and forwards requests to an engine byte for byte.
-        .target(
-            name: "DockerAPIServer",
-            dependencies: [
-                "DockerAPI", "DockerAPIClient", "HTTPFraming", .product(name: "NIOTLS", package: "swift-nio"),
-                .product(name: "NIOConcurrencyHelpers", package: "swift-nio"),
-            ] + nio + tls,
-            path: "Sources/Shared/DockerAPIServer", swiftSettings: settings),
+        module(
+            "DockerAPIServer", at: "Sources/Shared/DockerAPIServer",
+            uses: ["DockerAPI", "DockerAPIClient", "HTTPFraming", .nioTLS, .nioLocks, .nioCore, .nioPosix, .tls]),
         // Requests to a Docker Engine, over a unix socket or TLS.
-        .target(
-            name: "DockerAPIClient",
-            dependencies: [
-                "DockerAPI", "IPAddresses", .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + nio + tls,
-            path: "Sources/Shared/DockerAPIClient", swiftSettings: settings),
-        .target(name: "DockerAPI", path: "Sources/Shared/DockerAPI", swiftSettings: settings),
+        module(
+            "DockerAPIClient", at: "Sources/Shared/DockerAPIClient",
+            uses: ["DockerAPI", "IPAddresses", .http, .nioCore, .nioPosix, .tls]),
+        module("DockerAPI", at: "Sources/Shared/DockerAPI"),
         .systemLibrary(name: "CSystemCalls", path: "Sources/Shared/CSystemCalls"),
-        .target(
-            name: "Processes", dependencies: [.product(name: "Subprocess", package: "swift-subprocess")],
-            path: "Sources/Shared/Processes", swiftSettings: settings),
+        module("Processes", at: "Sources/Shared/Processes", uses: [.subprocess]),
         // Go's text/template, for `--format` and the templates in service specs.
-        .target(name: "GoTemplate", path: "Sources/Shared/GoTemplate", swiftSettings: settings),
+        module("GoTemplate", at: "Sources/Shared/GoTemplate"),
         // The flag syntax of docker-machine and classic Swarm.
-        .target(name: "GoFlags", dependencies: ["GoTemplate"], path: "Sources/Shared/GoFlags", swiftSettings: settings),
+        module("GoFlags", at: "Sources/Shared/GoFlags", uses: ["GoTemplate"]),
         // A DNS server, for containers and for closed networks.
-        .target(
-            name: "NameService", dependencies: ["IPAddresses"] + nio + logging, path: "Sources/Shared/NameService",
-            swiftSettings: settings),
+        module("NameService", at: "Sources/Shared/NameService", uses: ["IPAddresses", .nioCore, .nioPosix, .logging]),
         // Heads and bodies of HTTP/1 messages, parsed and edited without changing their other bytes.
-        .target(
-            name: "HTTPFraming", dependencies: [.product(name: "NIOCore", package: "swift-nio")],
-            path: "Sources/Shared/HTTPFraming",
-            swiftSettings: settings),
-        .target(
-            name: "PortProbing", dependencies: ["IPAddresses"] + nio, path: "Sources/Shared/PortProbing", swiftSettings: settings),
+        module("HTTPFraming", at: "Sources/Shared/HTTPFraming", uses: [.nioCore]),
+        module("PortProbing", at: "Sources/Shared/PortProbing", uses: ["IPAddresses", .nioCore, .nioPosix]),
         // Concurrent mapping, locks and durations.
-        .target(name: "Basics", path: "Sources/Shared/Basics", swiftSettings: settings),
-        .target(name: "IPAddresses", path: "Sources/Shared/IPAddresses", swiftSettings: settings),
-        .target(name: "SwarmlabVersion", path: "Sources/Shared/Version", swiftSettings: settings),
+        module("Basics", at: "Sources/Shared/Basics"),
+        module("IPAddresses", at: "Sources/Shared/IPAddresses"),
+        module("SwarmlabVersion", at: "Sources/Shared/Version"),
 
-        // MARK: Tests
+        // MARK: Unit tests
 
-        .testTarget(
-            name: "MachineCommandsTests",
-            dependencies: [
+        tests(
+            "MachineCommandsTests", at: "Tests/Unit/Machine/Commands",
+            uses: [
                 "Checkout", "SeededRandom", "MachineCommands", "Processes", "SwarmlabVersion", "GoFlags", "GoTemplate",
                 "MachineCore", "MachineHost", "MachineModel",
-            ],
-            path: "Tests/Machine/Commands",
-            exclude: ["Golden"], swiftSettings: settings),
-        .testTarget(
-            name: "MachineCoreTests",
-            dependencies: [
-                "Checkout", "TestRequirements", "MachineCore", "MachineRegistry", "MachineFolders", "MachineHost", "MachineModel",
-                "Migration", "Processes", "SeededRandom", "IPAddresses", "Libvirt", "Basics",
-                .product(name: "Crypto", package: "swift-crypto"), .product(name: "NIOCore", package: "swift-nio"),
-            ],
-            path: "Tests/Machine/Core", exclude: ["Recorded"],
-            swiftSettings: settings),
-        .testTarget(
-            name: "LibvirtTests", dependencies: ["TestRequirements", "Libvirt"], path: "Tests/Machine/Libvirt",
-            swiftSettings: settings),
+            ], excludes: "Golden"),
+        tests(
+            "MachineCoreTests", at: "Tests/Unit/Machine/Core",
+            uses: [
+                "Basics", "Checkout", "IPAddresses", "Libvirt", "MachineCore", "MachineFolders", "MachineHost", "MachineModel",
+                "MachineRegistry", "Migration", "Processes", "SeededRandom", .nioCore,
+            ], excludes: "Recorded"),
+        tests("LibvirtTests", at: "Tests/Unit/Machine/Libvirt", uses: ["Libvirt"]),
 
-        .testTarget(
-            name: "LabCommandsTests",
-            dependencies: [
-                "LabFakes", "LabCommands", "LabCore", "LabFile", "MachineCore", "MachineHost", "MachineModel", "Processes",
-            ],
-            path: "Tests/Lab/Commands", swiftSettings: settings),
-        .testTarget(
-            name: "LabPageTests", dependencies: ["LabFakes", "LabPage", "LabClasses", "LabCore", "LabFile", "Processes"],
-            path: "Tests/Lab/Page", swiftSettings: settings),
-        .testTarget(
-            name: "LabClassesTests",
-            dependencies: [
+        tests(
+            "LabCommandsTests", at: "Tests/Unit/Lab/Commands",
+            uses: ["LabFakes", "LabCommands", "LabCore", "LabFile", "MachineCore", "MachineHost", "MachineModel", "Processes"]),
+        tests(
+            "LabPageTests", at: "Tests/Unit/Lab/Page",
+            uses: ["LabFakes", "LabPage", "LabClasses", "LabCore", "LabFile", "Processes"]),
+        tests(
+            "LabClassesTests", at: "Tests/Unit/Lab/Classes",
+            uses: [
                 "Checkout", "LabCoreTests", "LabFakes", "LabClasses", "LabCore", "LabHosts", "LabFile", "MachineHost",
                 "Processes",
-            ],
-            path: "Tests/Lab/Classes", exclude: ["Recorded"], swiftSettings: settings),
-        .testTarget(
-            name: "LabCoreTests",
-            dependencies: [
+            ], excludes: "Recorded"),
+        tests(
+            "LabCoreTests", at: "Tests/Unit/Lab/Core",
+            uses: [
                 "Checkout", "LabFakes", "SeededRandom", "LabCore", "LabFile", "MachineHost", "MachineModel", "DockerAPI",
                 "Processes", "Basics",
-            ],
-            path: "Tests/Lab/Core", exclude: ["Recorded"], swiftSettings: settings),
-        .testTarget(
-            name: "LabHostsTests", dependencies: ["LabFakes", "LabHosts", "LabFile", "Processes"], path: "Tests/Lab/Hosts",
-            swiftSettings: settings),
-        .testTarget(
-            name: "LabSurvivalTests",
-            dependencies: [
+            ], excludes: "Recorded"),
+        tests("LabHostsTests", at: "Tests/Unit/Lab/Hosts", uses: ["LabFakes", "LabHosts", "LabFile", "Processes"]),
+        tests(
+            "LabSurvivalTests", at: "Tests/Unit/Lab/Survival",
+            uses: [
                 "Checkout", "LabFakes", "LabSurvival", "LabCore", "LabCompose", "LabFile", "MachineHost", "MachineModel",
-                "DockerAPI", "Processes",
-            ] + nio,
-            path: "Tests/Lab/Survival", exclude: ["Recordings/Recorded"], swiftSettings: settings),
-        .testTarget(
-            name: "LabComposeTests", dependencies: ["LabFakes", "LabCompose", "LabFile"], path: "Tests/Lab/Compose",
-            swiftSettings: settings),
-        .testTarget(
-            name: "LabFileTests", dependencies: ["Checkout", "LabFakes", "SeededRandom", "LabFile", "MachineModel"],
-            path: "Tests/Lab/File",
-            exclude: ["Recorded"], swiftSettings: settings),
+                "DockerAPI", "Processes", .nioCore, .nioPosix,
+            ], excludes: "Recordings/Recorded"),
+        tests("LabComposeTests", at: "Tests/Unit/Lab/Compose", uses: ["LabFakes", "LabCompose", "LabFile"]),
+        tests(
+            "LabFileTests", at: "Tests/Unit/Lab/File", uses: ["Checkout", "LabFakes", "SeededRandom", "LabFile", "MachineModel"],
+            excludes: "Recorded"),
 
-        .testTarget(
-            name: "SwarmGatewayTests",
-            dependencies: [
+        tests(
+            "SwarmGatewayTests", at: "Tests/Unit/Swarmd/Gateway",
+            uses: [
                 "Checkout", "SeededRandom", "SwarmGateway", "SwarmModel", "DockerAPI", "DockerAPIServer", "IPAddresses",
                 "HTTPFraming",
-            ],
-            path: "Tests/Swarmd/Gateway",
-            swiftSettings: settings),
-        .testTarget(
-            name: "SwarmManagerTests",
-            dependencies: [
+            ]),
+        tests(
+            "SwarmManagerTests", at: "Tests/Unit/Swarmd/Manager",
+            uses: [
                 "Checkout", "SeededRandom", "SwarmManager", "SwarmAgent", "SwarmNodeRuntime", "SwarmRPC", "SwarmStore", "Netlink",
                 "DockerAPI", "IPAddresses", "Orchestration", "Processes", "SwarmGateway", "SwarmModel", "SwarmSecurity",
-                "SwarmSupport", "MemoryStore",
-            ]
-                + recordedLogs,
-            path: "Tests/Swarmd/Manager", exclude: ["Upgrades/Recorded"], swiftSettings: settings),
-        .testTarget(
-            name: "OrchestrationTests",
-            dependencies: ["SeededRandom", "Orchestration", "DockerAPI", "IPAddresses", "SwarmModel"],
-            path: "Tests/Swarmd/Orchestration",
-            swiftSettings: settings),
-        .testTarget(
-            name: "SwarmStoreTests", dependencies: ["SwarmStore", "Processes", "EtcdRPC", "MemoryStore"],
-            path: "Tests/Swarmd/Store",
-            swiftSettings: settings),
-        .testTarget(
-            name: "SwarmAgentTests",
-            dependencies: [
-                "TestRequirements", "DockerAPIClient", "NetworkNamespaces", "SwarmAgent", "SwarmModel", "SwarmRPC", "DockerAPI",
-                "IPAddresses", "NFTables", "NameService", "Netlink", "SwarmSecurity",
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + nio + logging + recordedLogs,
-            path: "Tests/Swarmd/Agent", swiftSettings: settings),
-        .testTarget(
-            name: "NetlinkTests",
-            dependencies: [
-                "TestRequirements", "NetworkNamespaces", "SeededRandom", "CNetlink", "Netlink", "SwarmModel", "IPAddresses",
-            ],
-            path: "Tests/Swarmd/Network/Netlink", swiftSettings: settings),
-        .testTarget(
-            name: "NFTablesTests", dependencies: ["TestRequirements", "NFTables"], path: "Tests/Swarmd/Network/NFTables",
-            swiftSettings: settings),
-        .testTarget(
-            name: "SwarmRPCTests",
-            dependencies: ["SeededRandom", "SwarmRPC", "SwarmModel", "DockerAPI", "IPAddresses", "SwarmSecurity"] + grpc,
-            path: "Tests/Swarmd/RPC", swiftSettings: settings),
-        .testTarget(
-            name: "SwarmSecurityTests", dependencies: ["SeededRandom", "SwarmSecurity", "SwarmModel", "DockerAPI"],
-            path: "Tests/Swarmd/Security", swiftSettings: settings),
-        .testTarget(
-            name: "SwarmModelTests", dependencies: ["SwarmModel", "IPAddresses"], path: "Tests/Swarmd/Model",
-            swiftSettings: settings),
-        .testTarget(
-            name: "SwarmSupportTests", dependencies: ["SwarmSupport"], path: "Tests/Swarmd/Support", swiftSettings: settings),
+                "SwarmSupport", "MemoryStore", .recordedLogs,
+            ], excludes: "Upgrades/Recorded"),
+        tests(
+            "OrchestrationTests", at: "Tests/Unit/Swarmd/Orchestration",
+            uses: ["SeededRandom", "Orchestration", "DockerAPI", "IPAddresses", "SwarmModel"]),
+        tests("SwarmStoreTests", at: "Tests/Unit/Swarmd/Store", uses: ["SwarmStore", "Processes", "EtcdRPC", "MemoryStore"]),
+        tests(
+            "SwarmAgentTests", at: "Tests/Unit/Swarmd/Agent",
+            uses: [
+                "DockerAPI", "DockerAPIClient", "IPAddresses", "NFTables", "NameService", "Netlink", "SwarmAgent", "SwarmModel",
+                "SwarmRPC", "SwarmSecurity", .logging, .nioCore, .http, .nioPosix,
+            ]),
+        tests(
+            "NetlinkTests", at: "Tests/Unit/Swarmd/Network/Netlink",
+            uses: ["CNetlink", "IPAddresses", "Netlink", "SeededRandom", "SwarmModel"]),
+        tests("NFTablesTests", at: "Tests/Unit/Swarmd/Network/NFTables", uses: ["NFTables"]),
+        tests(
+            "SwarmRPCTests", at: "Tests/Unit/Swarmd/RPC",
+            uses: [
+                "SeededRandom", "SwarmRPC", "SwarmModel", "DockerAPI", "IPAddresses", "SwarmSecurity", .grpc, .grpcProtobuf,
+                .protobuf,
+            ]),
+        tests(
+            "SwarmSecurityTests", at: "Tests/Unit/Swarmd/Security",
+            uses: ["SeededRandom", "SwarmSecurity", "SwarmModel", "DockerAPI"]),
+        tests("SwarmModelTests", at: "Tests/Unit/Swarmd/Model", uses: ["SwarmModel", "IPAddresses"]),
+        tests("SwarmSupportTests", at: "Tests/Unit/Swarmd/Support", uses: ["SwarmSupport"]),
 
-        .testTarget(
-            name: "ClassicManagerTests",
-            dependencies: ["ClassicDiscovery", "ClassicManager", "DockerAPI", "DockerAPIServer", "IPAddresses"] + recordedLogs,
-            path: "Tests/Classic/Manager", swiftSettings: settings),
-        .testTarget(
-            name: "ClassicSchedulingTests", dependencies: ["ClassicScheduling"], path: "Tests/Classic/Scheduling",
-            swiftSettings: settings),
-        .testTarget(
-            name: "ClassicDiscoveryTests", dependencies: ["Checkout", "ClassicDiscovery", "IPAddresses"] + nio,
-            path: "Tests/Classic/Discovery",
-            exclude: ["Recorded"], swiftSettings: settings),
+        tests(
+            "ClassicManagerTests", at: "Tests/Unit/Classic/Manager",
+            uses: ["ClassicDiscovery", "ClassicManager", "DockerAPI", "DockerAPIServer", "IPAddresses", .recordedLogs]),
+        tests("ClassicSchedulingTests", at: "Tests/Unit/Classic/Scheduling", uses: ["ClassicScheduling"]),
+        tests(
+            "ClassicDiscoveryTests", at: "Tests/Unit/Classic/Discovery",
+            uses: ["Checkout", "ClassicDiscovery", "IPAddresses", .nioCore, .nioPosix], excludes: "Recorded"),
 
-        .testTarget(
-            name: "NameServiceTests", dependencies: ["SeededRandom", "NameService", "IPAddresses"] + nio,
-            path: "Tests/Shared/NameService", swiftSettings: settings),
-        .testTarget(name: "BasicsTests", dependencies: ["Basics"], path: "Tests/Shared/Basics", swiftSettings: settings),
-        .testTarget(name: "GoFlagsTests", dependencies: ["GoFlags"], path: "Tests/Shared/GoFlags", swiftSettings: settings),
-        .testTarget(
-            name: "ProcessesTests", dependencies: ["Processes"], path: "Tests/Shared/Processes", swiftSettings: settings),
-        .testTarget(
-            name: "DockerAPIClientTests", dependencies: ["DockerAPIClient"] + nio, path: "Tests/Shared/DockerAPIClient",
-            swiftSettings: settings),
-        .testTarget(
-            name: "IPAddressesTests", dependencies: ["IPAddresses"], path: "Tests/Shared/IPAddresses", swiftSettings: settings),
-        .testTarget(
-            name: "DockerAPITests", dependencies: ["Checkout", "DockerAPI"], path: "Tests/Shared/DockerAPI",
-            exclude: ["Recorded"],
-            swiftSettings: settings),
-        .testTarget(
-            name: "GoTemplateTests", dependencies: ["SeededRandom", "GoTemplate", "IPAddresses"], path: "Tests/Shared/GoTemplate",
-            swiftSettings: settings),
+        tests(
+            "NameServiceTests", at: "Tests/Unit/Shared/NameService",
+            uses: ["SeededRandom", "NameService", "IPAddresses", .nioCore, .nioPosix]),
+        tests("BasicsTests", at: "Tests/Unit/Shared/Basics", uses: ["Basics"]),
+        tests("GoFlagsTests", at: "Tests/Unit/Shared/GoFlags", uses: ["GoFlags"]),
+        tests("ProcessesTests", at: "Tests/Unit/Shared/Processes", uses: ["Processes"]),
+        tests("DockerAPIClientTests", at: "Tests/Unit/Shared/DockerAPIClient", uses: ["DockerAPIClient", .nioCore, .nioPosix]),
+        tests("IPAddressesTests", at: "Tests/Unit/Shared/IPAddresses", uses: ["IPAddresses"]),
+        tests("DockerAPITests", at: "Tests/Unit/Shared/DockerAPI", uses: ["Checkout", "DockerAPI"], excludes: "Recorded"),
+        tests("GoTemplateTests", at: "Tests/Unit/Shared/GoTemplate", uses: ["SeededRandom", "GoTemplate", "IPAddresses"]),
 
-        // Swarms of network namespaces, each with a real engine, driven by the docker CLI.
-        .testTarget(
-            name: "EndToEndTests", dependencies: ["Checkout", "TestRequirements", "SeededRandom", "Processes", "IPAddresses"],
-            path: "Tests/EndToEnd",
-            swiftSettings: settings),
+        // MARK: Integration tests
 
-        .target(name: "Checkout", path: "Tests/Support/Checkout", swiftSettings: settings),
-        .target(name: "SeededRandom", path: "Tests/Support/SeededRandom", swiftSettings: settings),
-        .target(name: "TestRequirements", path: "Tests/Support/TestRequirements", swiftSettings: settings),
-        .target(name: "MemoryStore", dependencies: ["SwarmStore"], path: "Tests/Support/MemoryStore", swiftSettings: settings),
+        tests(
+            "MachinesIntegrationTests", at: "Tests/Integration/Machines",
+            uses: [
+                "Checkout", "Libvirt", "MachineCore", "MachineCoreTests", "MachineHost", "MachineModel", "Processes",
+                "TestRequirements",
+            ]),
+        tests("LibvirtIntegrationTests", at: "Tests/Integration/Libvirt", uses: ["Libvirt", "LibvirtTests", "TestRequirements"]),
+        tests(
+            "ClusterIntegrationTests", at: "Tests/Integration/Cluster",
+            uses: [
+                "DockerAPI", "Processes", "SwarmGateway", "SwarmManager", "SwarmManagerTests", "SwarmModel", "SwarmNodeRuntime",
+                "SwarmRPC", "SwarmSecurity", "SwarmStore", .logging, .nioPosix,
+            ]),
+        tests(
+            "StoreIntegrationTests", at: "Tests/Integration/Store",
+            uses: ["EtcdRPC", "Processes", "SwarmStore", "SwarmStoreTests", .logging, .nioCore, .nioPosix]),
+        tests(
+            "AgentIntegrationTests", at: "Tests/Integration/Agent",
+            uses: [
+                "DockerAPI", "IPAddresses", "NFTables", "Netlink", "NetworkNamespaces", "SwarmAgent", "SwarmAgentTests",
+                "SwarmModel", "TestRequirements", .recordedLogs, .logging,
+            ]),
+        tests(
+            "KernelIntegrationTests", at: "Tests/Integration/Kernel",
+            uses: ["IPAddresses", "NFTables", "Netlink", "NetworkNamespaces", "SwarmModel", "TestRequirements"]),
+
+        // MARK: End-to-end tests
+
+        tests(
+            "UpgradeEndToEndTests", at: "Tests/EndToEnd/Upgrade",
+            uses: ["Checkout", "Processes", "SwarmEndToEndTests", "TestRequirements"]),
+        tests(
+            "SwarmEndToEndTests", at: "Tests/EndToEnd/Swarm",
+            uses: ["IPAddresses", "Processes", "SeededRandom", "TestRequirements"]),
+        tests(
+            "RecordingsEndToEndTests", at: "Tests/EndToEnd/Recordings",
+            uses: ["Checkout", "LabCore", "LabSurvival", "LabSurvivalTests", "MachineHost", "MachineModel"]),
+
+        // MARK: Test support and benchmarks
+
+        module("Checkout", at: "Tests/Support/Checkout", optimized: false),
+        module("SeededRandom", at: "Tests/Support/SeededRandom", optimized: false),
+        module("TestRequirements", at: "Tests/Support/TestRequirements", optimized: false),
+        module("MemoryStore", at: "Tests/Support/MemoryStore", uses: ["SwarmStore"], optimized: false),
         // Machines and swarms in memory.
-        .target(
-            name: "LabFakes",
-            dependencies: ["LabCore", "LabFile", "MachineRegistry", "MachineHost", "MachineModel", "DockerAPI", "Processes"],
-            path: "Tests/Support/LabFakes",
-            swiftSettings: settings),
-        .target(
-            name: "NetworkNamespaces", dependencies: ["CNetlink"], path: "Tests/Support/NetworkNamespaces",
-            swiftSettings: settings),
+        module(
+            "LabFakes", at: "Tests/Support/LabFakes",
+            uses: ["LabCore", "LabFile", "MachineRegistry", "MachineHost", "MachineModel", "DockerAPI", "Processes"],
+            optimized: false),
+        module("NetworkNamespaces", at: "Tests/Support/NetworkNamespaces", uses: ["CNetlink"], optimized: false),
 
-        .executableTarget(
-            name: "bench-scheduler", dependencies: ["Orchestration", "DockerAPI", "SwarmModel"], path: "Benchmarks/Scheduling",
-            swiftSettings: settings),
-        .executableTarget(
-            name: "simulated-nodes",
-            dependencies: ["SwarmAgent", "SwarmRPC", "SwarmSecurity", "DockerAPI"] + grpc + nio + tls + logging,
-            path: "Benchmarks/SimulatedNodes", swiftSettings: settings),
+        program("bench-scheduler", at: "Benchmarks/Scheduling", uses: ["Orchestration", "DockerAPI", "SwarmModel"]),
+        program(
+            "simulated-nodes", at: "Benchmarks/SimulatedNodes",
+            uses: [
+                "SwarmAgent", "SwarmRPC", "SwarmSecurity", "DockerAPI", .grpc, .grpcProtobuf, .protobuf, .nioCore, .nioPosix,
+                .tls, .logging,
+            ], links: foundation),
     ]
 )
 
-// `make build` compiles the four programs side by side, which SwiftPM does only for a whole package.
-if Context.environment["SWARMLAB_PROGRAMS_ONLY"] != nil {
-    package.targets.removeAll { $0.path?.hasPrefix("Sources/") != true }
+// `swift test` runs only the unit tests, because the others need the environments that `make test` creates. `make build` hides
+// all but the programs, which SwiftPM builds in parallel only as a whole package.
+let hiddenDirectories: [String] =
+    switch Context.environment["SWARMLAB_TARGETS"] {
+    case "all": []
+    case "programs": ["Tests/", "Benchmarks/"]
+    default: ["Tests/Integration/", "Tests/EndToEnd/"]
+    }
+package.targets.removeAll { target in hiddenDirectories.contains { target.path?.hasPrefix($0) == true } }
+
+// An incremental debug build can skip a target whose indirect dependency changed, and link code for an outdated struct layout:
+// https://github.com/swiftlang/swift-package-manager/issues/10502. So every indirect dependency is made a direct one.
+// Tests/Unit/Tools/test_incremental.py has a minimal example.
+for target in package.targets {
+    var known = Set(target.dependencies.compactMap(\.targetName))
+    var pending = known.sorted()
+    while let name = pending.popLast() {
+        let indirect = package.targets.first { $0.name == name }?.dependencies.compactMap(\.targetName) ?? []
+        for name in indirect where known.insert(name).inserted {
+            target.dependencies.append(.byName(name: name))
+            pending.append(name)
+        }
+    }
+}
+
+/// Returns the settings of a target.
+///
+/// Users and tests share one release build. Optimizing takes most of its time, so targets that mainly wait for other processes
+/// opt out. The flag goes to the frontend, where it takes precedence over `swift build -Xswiftc -Osize`.
+func settings(optimized: Bool) -> [SwiftSetting] {
+    [
+        .swiftLanguageMode(.v6),
+        .enableUpcomingFeature("ExistentialAny"),
+        // A warning of a newer compiler must not stop a user's `make lab`.
+        .treatAllWarnings(as: .error, .when(configuration: .debug)),
+        .unsafeFlags(["-enable-testing"] + (optimized ? [] : ["-Xfrontend", "-Onone"]), .when(configuration: .release)),
+    ]
+}
+
+/// Declares a library. Embedded files become constants of `PackageResources`, so that each program remains one file.
+func module(
+    _ name: String, at path: String, uses dependencies: [Target.Dependency] = [], embeds resource: String? = nil,
+    excludes excluded: String? = nil, optimized: Bool = true, links libraries: [String] = []
+) -> Target {
+    .target(
+        name: name, dependencies: dependencies, path: path, exclude: excluded.map { [$0] } ?? [],
+        resources: resource.map { [.embedInCode($0)] }, swiftSettings: settings(optimized: optimized),
+        linkerSettings: libraries.map { .linkedLibrary($0) })
+}
+
+/// Declares an executable. It is linked statically, because machines and users have no Swift libraries.
+func program(
+    _ name: String, at path: String, uses dependencies: [Target.Dependency], optimized: Bool = true,
+    links libraries: [String] = foundationEssentials
+) -> Target {
+    let linking: [LinkerSetting] = [
+        .unsafeFlags(["-static-stdlib"]), .unsafeFlags(["-Xlinker", "-s"], .when(configuration: .release)),
+    ]
+    return .executableTarget(
+        name: name, dependencies: dependencies, path: path, swiftSettings: settings(optimized: optimized),
+        linkerSettings: linking + libraries.map { .linkedLibrary($0) })
+}
+
+func tests(_ name: String, at path: String, uses dependencies: [Target.Dependency], excludes excluded: String? = nil) -> Target {
+    .testTarget(
+        name: name, dependencies: dependencies, path: path, exclude: excluded.map { [$0] } ?? [],
+        swiftSettings: settings(optimized: false))
+}
+
+extension Target.Dependency {
+    /// The name of a target of this package; nil for a product of another one.
+    var targetName: String? {
+        guard case .byNameItem(let name, _) = self else { return nil }
+        return name
+    }
+
+    static var argumentParser: Self { .product(name: "ArgumentParser", package: "swift-argument-parser") }
+    static var asn1: Self { .product(name: "SwiftASN1", package: "swift-asn1") }
+    static var asyncAlgorithms: Self { .product(name: "AsyncAlgorithms", package: "swift-async-algorithms") }
+    static var certificateReloading: Self { .product(name: "NIOCertificateReloading", package: "swift-nio-extras") }
+    static var crypto: Self { .product(name: "Crypto", package: "swift-crypto") }
+    static var cryptoExtras: Self { .product(name: "CryptoExtras", package: "swift-crypto") }
+    static var csv: Self { .product(name: "SwiftCSV", package: "SwiftCSV") }
+    static var grpc: Self { .product(name: "GRPCCore", package: "grpc-swift-2") }
+    static var grpcProtobuf: Self { .product(name: "GRPCProtobuf", package: "grpc-swift-protobuf") }
+    static var grpcTransport: Self { .product(name: "GRPCNIOTransportHTTP2Posix", package: "grpc-swift-nio-transport") }
+    static var heap: Self { .product(name: "HeapModule", package: "swift-collections") }
+    static var http: Self { .product(name: "NIOHTTP1", package: "swift-nio") }
+    static var logging: Self { .product(name: "Logging", package: "swift-log") }
+    static var nioCore: Self { .product(name: "NIOCore", package: "swift-nio") }
+    static var nioLocks: Self { .product(name: "NIOConcurrencyHelpers", package: "swift-nio") }
+    static var nioPosix: Self { .product(name: "NIOPosix", package: "swift-nio") }
+    static var nioTLS: Self { .product(name: "NIOTLS", package: "swift-nio") }
+    static var protobuf: Self { .product(name: "SwiftProtobuf", package: "swift-protobuf") }
+    static var recordedLogs: Self { .product(name: "InMemoryLogging", package: "swift-log") }
+    static var subprocess: Self { .product(name: "Subprocess", package: "swift-subprocess") }
+    static var tls: Self { .product(name: "NIOSSL", package: "swift-nio-ssl") }
+    static var webSocket: Self { .product(name: "NIOWebSocket", package: "swift-nio") }
+    static var x509: Self { .product(name: "X509", package: "swift-certificates") }
+    static var yaml: Self { .product(name: "Yams", package: "Yams") }
 }

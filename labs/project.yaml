@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=lab.schema.json
 #
-# A fragile stack is mended, one finding of lab try --survive after the other. Tests/Survival/test_project.py proves these findings, and
+# A fragile stack is mended, one finding of lab try --survive after the other. Tests/EndToEnd/Survival/test_project.py proves these findings, and
 # that the solutions pass all trials.
 name: project
 description:

@@ -1,4 +1,4 @@
-# Runs all tests and the long ones with new seeds, meets the originals of the stand-ins, and measures the optimized programs with KVM.
+# Runs all tests and the long ones with new seeds, meets the originals of the stand-ins, and runs benchmarks with KVM.
 name: Nightly
 
 on:
@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        tier: [clients, computers, connections, course, isolation, lab-engine, recordings, searches, servers-long, software, survival, systems, undo, variants]
+        tier: [clients, cloud-images, connections, course, databases, host-setup, isolation, lab-engine, provisioning-vm, recordings, searches, survival, undo, variants]
     runs-on: ubuntu-24.04
     timeout-minutes: 350
     container:
@@ -43,17 +43,16 @@ jobs:
             command: make test-all AGAIN=1
           - name: Originals
             command: |
-              make setup-tests test-build
+              scripts/setup --tests && make images
               # These machines need the internet, which a test environment lacks. The job's container has a network of its own.
               printf '%s\n' 'user = "root"' 'security_driver = "none"' 'namespaces = []' 'cgroup_controllers = []' >/etc/libvirt/qemu.conf
               virtlogd --daemon && libvirtd --daemon
               scripts/test/originals
-          - name: Optimized build
-            configuration: release
+          - name: Benchmarks
             command: |
-              make setup-tests images
+              scripts/setup --tests && make images
               scripts/test/labs tutorial-3-nodes
-              make --silent bench-machine | tee bench.log
+              make --silent bench NAME=machine | tee bench.log
               grep '^|' bench.log >>"$GITHUB_STEP_SUMMARY"
     runs-on: ubuntu-24.04
     timeout-minutes: 350
@@ -69,8 +68,6 @@ jobs:
           # The tier upgrade builds an earlier commit.
           fetch-depth: 0
       - uses: ./.github/actions/prepare
-        with:
-          configuration: ${{ matrix.configuration || 'debug' }}
       - run: ${{ matrix.command }}
         shell: bash
       - uses: ./.github/actions/save-cache

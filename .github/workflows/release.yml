@@ -20,7 +20,7 @@ jobs:
       - run: apt-get update && apt-get install --yes make
       - uses: actions/checkout@v6
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: make setup-package
+      - run: scripts/setup --package
       - name: Record the digests of Docker's archives
         run: scripts/generate/engines
       - run: make image
@@ -29,8 +29,8 @@ jobs:
       - name: Run the README's example, because no other job runs machines on ARM
         if: runner.arch == 'ARM64'
         run: |
-          make setup-tests
-          PATH=$PWD/bin:$PATH MACHINE_LIGHT=1 scripts/environments/in-testbed "$(scripts/build/python-tools)/pytest" Tests/Manual -k README
+          scripts/setup --tests
+          PATH=$PWD/bin:$PATH MACHINE_LIGHT=1 scripts/environments/in-testbed "$(scripts/build/python-tools)/pytest" Tests/EndToEnd/Docs -k README
       - name: Name the archive after its processor
         if: runner.arch == 'ARM64'
         run: for file in .build-packages/*.tar.zst; do mv "$file" "${file%.tar.zst}.aarch64.tar.zst"; done

@@ -2,9 +2,6 @@ name: Prepare
 description: Installs what make needs in Swift's container, and restores the build cache. The action save-cache saves it.
 
 inputs:
-  configuration:
-    description: The build that the job compiles, debug or release. Each has a cache of its own.
-    default: debug
   micromamba:
     description: True if the job has tests that need programs from conda-forge.
     default: 'true'
@@ -19,10 +16,8 @@ runs:
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
         echo "SWARMLAB_BUILD_CACHE=$HOME/.cache/swarmlab/build" >>"$GITHUB_ENV"
         toolchain=$(swift --version 2>/dev/null | sha256sum | cut -c 1-12)
-        # A new cache each month takes up new versions of the dependencies.
-        echo "CACHE_PREFIX=build-$CONFIGURATION-$RUNNER_ARCH-$toolchain-$(date +%Y-%m)" >>"$GITHUB_ENV"
-      env:
-        CONFIGURATION: ${{ inputs.configuration }}
+        # A new cache each month takes up new versions of the indirect dependencies.
+        echo "CACHE_PREFIX=build-$RUNNER_ARCH-$toolchain-$(date +%Y-%m)" >>"$GITHUB_ENV"
     - uses: mamba-org/setup-micromamba@v3
       if: inputs.micromamba == 'true'
       with:

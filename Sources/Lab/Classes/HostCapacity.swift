@@ -8,7 +8,7 @@ public struct HostCapacity: Sendable, Equatable {
     /// The resource that the host lacks for more students, with its amounts.
     public let limit: String
 
-    /// `make bench-class` measures these values.
+    /// `make bench NAME=class` measures these values.
     private enum Need {
         /// The labs of three light machines that a processor carries while students work.
         static let labsPerProcessor = 12.0

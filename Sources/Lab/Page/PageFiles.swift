@@ -55,7 +55,7 @@ struct PageFiles: Sendable {
             throw LabError("the files of the page are missing: install swarmlab again")
         }
         let files = try PageFiles(folder: folder)
-        guard files.contains("/terminal/prism.js") else { throw LabError("the page has no libraries yet: make page") }
+        guard files.contains("/terminal/prism.js") else { throw LabError("the page has no libraries yet: make build") }
         return files
     }
 

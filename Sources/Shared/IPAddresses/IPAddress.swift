@@ -72,7 +72,9 @@ public struct IPPrefix: Sendable, Hashable, CustomStringConvertible {
     public func contains(_ other: IPAddress) -> Bool {
         guard other.width == address.width else { return false }
         return (0..<length).allSatisfy { bit in
-            (address.bytes[bit / 8] ^ other.bytes[bit / 8]) & (0x80 >> UInt8(bit % 8)) == 0
+            let difference: UInt8 = address.bytes[bit / 8] ^ other.bytes[bit / 8]
+            let mask: UInt8 = 0x80 >> (bit % 8)
+            return difference & mask == 0
         }
     }
 

@@ -20,7 +20,7 @@ public struct Seeds {
     public var count: Int { all.count }
 
     /// Returns the command that repeats a seed.
-    public static func hint(for seed: UInt64) -> String { "seed \(seed); repeat with: make simulate SEED=\(seed)" }
+    public static func hint(for seed: UInt64) -> String { "seed \(seed); repeat with: make search NAME=simulation SEED=\(seed)" }
 
     /// Runs the simulation with each seed and prints the rate.
     public func run(_ body: (UInt64) -> Void) {

@@ -72,7 +72,7 @@ class Executor:
         self.is_stopping = False
         self.starting = threading.Lock()
         self.preparing = threading.Lock()
-        #: The status and output of each make target that a tier has needed.
+        #: The status and output of scripts/test/prepare, for each need of a tier.
         self.prepared: dict[str, tuple[bool, list[str]]] = {"": (True, [])}
 
     def load(self, job: Job) -> int:
@@ -123,8 +123,7 @@ class Executor:
     def result_of(self, job: Job, prefix: str) -> Result:
         with self.preparing if job.tier.needs not in self.prepared else contextlib.nullcontext():
             if job.tier.needs not in self.prepared:
-                made = [f"--old-file={target}" for target, (succeeded, _) in self.prepared.items() if target and succeeded]
-                self.prepared[job.tier.needs] = self.execute(["make", "--no-print-directory", *made, job.tier.needs], prefix, 4 * 3600)
+                self.prepared[job.tier.needs] = self.execute(["scripts/test/prepare", job.tier.needs], prefix, 4 * 3600)
         is_prepared, output = self.prepared[job.tier.needs]
         if not is_prepared:
             return Result(job, {}, Outcome(False, 0), output)

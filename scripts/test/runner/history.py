@@ -13,7 +13,7 @@ from .jobs import Test
 from .table import UsageError
 
 #: With another value of one of these, a test checks something else.
-SETTINGS = ("CONFIGURATION", "MACHINE_ENGINE_VERSION", "ORCHESTRATORS", "PREVIOUS", "REWINDS", "STACKS", "SUITES")
+SETTINGS = ("MACHINE_ENGINE_VERSION", "ORCHESTRATORS", "PREVIOUS", "REWINDS", "STACKS", "SUITES")
 
 
 def digest_of_sources(root: Path) -> str:

@@ -123,7 +123,7 @@ class Pytest:
             return []
         with tempfile.TemporaryDirectory() as work:
             names = Path(work, "names")
-            # Listing the lessons needs lab, whose link in bin exists only after test-build.
+            # Listing the lessons needs lab.
             path = f"PATH={self.programs}:{os.environ['PATH']}"
             output_of(["env", path, *self.program, "--collect-only", f"--write-names={names}", *tier.arguments, *tier.pytest], self.root)
             return [str(name) for name in records(names)]

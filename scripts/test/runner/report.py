@@ -42,6 +42,6 @@ def summarize(results: Sequence[Result], recovered: Sequence[Test], seed: int) -
     for tier in dict.fromkeys(result.job.tier for result in results):
         own = [result for result in results if result.job.tier is tier]
         count, failures = sum(len(result.job.tests) for result in own), sum(test.tier is tier for test in failed)
-        print(f"{tier.name:13}{count - failures:5} of {count:<5} passed in {sum(result.process.seconds for result in own):.0f} s")
+        print(f"{tier.name:17}{count - failures:5} of {count:<5} passed in {sum(result.process.seconds for result in own):.0f} s")
     print(f"{sum(len(result.job.tests) for result in results) - len(failed)} passed, {len(failed)} failed")
     return not failed

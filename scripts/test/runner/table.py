@@ -26,7 +26,7 @@ class Tier:
     arguments: list[str] = field(default_factory=list)
     commands: dict[str, str] = field(default_factory=dict)
     within: str = ""
-    needs: str = "test-build"
+    needs: str = ""
     root: bool = True
     load: int = 1
     alone: bool = False
@@ -34,11 +34,6 @@ class Tier:
     always: bool | list[str] = False
     long: bool | list[str] = False
     unstable: dict[str, str] = field(default_factory=dict)
-
-    @property
-    def needs_one_build(self) -> bool:
-        """True if the debug build and the packages of scripts/setup suffice."""
-        return self.needs in ("", Tier.needs)
 
     def always_runs(self, test: str) -> bool:
         return chooses(self.always, test)
@@ -81,7 +76,7 @@ class Table:
 
     def check(self) -> None:
         for tier in self.tiers.values():
-            if tier.always and not tier.needs_one_build:
+            if tier.always and tier.needs:
                 raise UsageError(f"Tests/tiers.toml: the tier {tier.name} needs {tier.needs}, so `make test` cannot always run it")
             if tier.unstable and tier.always is True:
                 raise UsageError(f"Tests/tiers.toml: tests of the tier {tier.name} are never repeated: find the cause of the failure")
@@ -94,7 +89,7 @@ class Table:
         """Returns tiers in the table's order."""
         wanted = set(names)
         if unknown := wanted - self.tiers.keys():
-            tiers = "".join(f"\n  {tier.name:13}{tier.about}" for tier in self.tiers.values())
+            tiers = "".join(f"\n  {tier.name:17}{tier.about}" for tier in self.tiers.values())
             raise UsageError(f"there is no tier {', '.join(sorted(unknown))}. These are the tiers:{tiers}")
         return [tier for tier in self.tiers.values() if tier.name in wanted]
 

@@ -63,7 +63,7 @@ actor TrialRunner {
         let probes = trial.changesRelease ? try await survey.answering(all, in: sample, at: nodes.map(\.address)) : all
         probeIndices = all.indices.filter { probes.contains(all[$0]) }
         remarks = all.filter { !probes.contains($0) }.map {
-            "the previous release does not answer \($0.url(masking: survey.secrets))"
+            "the previous release does not respond at \($0.url(masking: survey.secrets))"
         }
         timeline = Timeline(secrets: survey.secrets)
         traffic = Traffic(probes, nodes: nodes, timeout: survey.requestTimeout)

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import LabCore
 import LabFile
+import MachineCore
 import Processes
 import SwarmlabVersion
 
@@ -18,6 +19,7 @@ public enum LabProgram {
     ///
     /// - Parameter makeFleet: connects to the machines; called only by commands that need them.
     public static func main(_ arguments: [String]? = nil, fleet makeFleet: @escaping MakeFleet) async -> Never {
+        BrokenPipes.turnIntoErrors()
         let end = ProgramEnd()
         let context = CommandContext(
             makeFleet: { options in

@@ -1,4 +1,5 @@
 import Foundation
+import MachineCore
 import MachineModel
 import Processes
 
@@ -6,6 +7,7 @@ import Processes
 public enum MachineProgram {
     /// Runs one command line, and ends the process. Ctrl-C and SIGTERM cancel the command, so that it can remove unfinished machines.
     public static func main(_ words: [String], environment: [String: String]) async -> Never {
+        BrokenPipes.turnIntoErrors()
         let work = Task { await run(words, environment: environment) }
         Interruption.install {
             work.cancel()

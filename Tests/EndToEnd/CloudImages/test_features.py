@@ -246,7 +246,7 @@ def test_uefi_variables_belong_to_checkpoints_and_to_the_cache(monkeypatch: pyte
     write = f"sudo chattr -i {variable} 2>/dev/null || :; printf '\\7\\0\\0\\0%s' {{}} | sudo dd status=none of={variable}; sync"
 
     def value() -> str:
-        return on("a", f"tail -c +5 {variable}")
+        return on("a", f"cat {variable} | tail -c +5")
 
     monkeypatch.setenv("LAB_CACHE_SIZE", "20G")
     setup = [{"on": "a", "run": write.format("cached")}]

@@ -66,3 +66,11 @@ def test_calls_that_are_repeated_after_a_lost_reply_take_effect_once(kind: str) 
     assert on("m1", "cat data") == "precious"
     succeed("lab down")
     assert leftovers() == []
+
+
+def test_a_closed_libvirt_socket_kills_no_command_before_its_first_output() -> None:
+    Path("lab.yaml").write_text(LAB)
+    sh("lab up --light; lab checkpoint a")
+    commands = ["machine status m1", "lab status", "lab checkpoints --remove a"]
+    statuses = [failures.run(command, LD_PRELOAD=failures.library("broken_pipe")).status for command in commands]
+    assert statuses == [0, 0, 0]

@@ -210,6 +210,8 @@ struct Run: LabVerb {
         try await LabDown(name, fleet: options.fleet(), store: options.store) { progress($0) }.runIfAbandoned()
     }
 
+    func testsMistakes(of lesson: LabLocator.Found) -> Bool { mistakes ?? !lesson.isShipped }
+
     private func finish(_ reports: [RunReport]) throws {
         if let status = reports.map(\.exitStatus).max(), status != 0 { throw ExitCode(status) }
     }
@@ -239,7 +241,7 @@ struct Run: LabVerb {
             var runner = LabRunner.Options(
                 continues: continues, only: try selection.map { try Pattern($0) }, timeout: timeout?.duration,
                 createsCheckpoints: checkpointSteps, failures: failures, scripts: scripts)
-            runner.makesMistakes = mistakes ?? !found.isShipped
+            runner.makesMistakes = testsMistakes(of: found)
             runner.triesUndo = undo
             if variants { runner.variants = try Pattern(step ?? "^") }
             if !command.isEmpty { runner.command = TestCommand(command, printsToErrors: format == .json) { progress.finish() } }

@@ -124,7 +124,6 @@ public struct SharedFolders: Sendable {
         defer { withExtendedLifetime(lock) {} }
         // The machine has applied its own mask.
         umask(0)
-        signal(SIGPIPE, SIG_IGN)
         try await withThrowingTaskGroup { group in
             for (number, folder) in folders.enumerated() { group.addTask { try await serve(folder, number: number) } }
             try await group.waitForAll()

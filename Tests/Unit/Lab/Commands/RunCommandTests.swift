@@ -27,6 +27,18 @@ import Testing
             ])
     }
 
+    @Test func `mistakes are tested by default, except in bundled lessons`() throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        let locator = LabLocator(directory: fixture.root, store: fixture.store)
+        let bundled = try locator.find("tutorial-3-nodes")
+        let own = try locator.find(try fixture.file(lab))
+        #expect(try !Run.parse([]).testsMistakes(of: bundled))
+        #expect(try Run.parse(["--mistakes"]).testsMistakes(of: bundled))
+        #expect(try Run.parse([]).testsMistakes(of: own))
+        #expect(try !Run.parse(["--no-mistakes"]).testsMistakes(of: own))
+    }
+
     @Test func `a failed step shows its line, command and output`() async throws {
         let fixture = try CommandLineFixture(FakeFleet { _, _ in CommandResult(status: 4, stdout: "no luck\n") })
         defer { fixture.end() }

@@ -48,7 +48,9 @@ def test_the_tiers_leave_no_test_lesson_or_lab_out() -> None:
     lessons = [file.stem for file in tracked("labs/*.yaml") if re.search(r"^lesson:", file.read_text(), re.MULTILINE)]
     assert lessons
     # The tier course has light machines, so only the tier lab-vm runs a lesson that needs virtual ones.
-    unfollowed = [lesson for lesson in lessons if f"Tests/EndToEnd/WebUI/course.py::test_a_careless_learner_reaches_the_end[{lesson}]" not in names]
+    unfollowed = [
+        lesson for lesson in lessons if f"Tests/EndToEnd/WebUI/course.py::test_a_careless_learner_reaches_the_end[{lesson}]" not in names
+    ]
     assert unfollowed == [lesson for lesson in lessons if ("lab-vm", lesson) in found]
 
 

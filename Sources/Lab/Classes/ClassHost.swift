@@ -123,6 +123,17 @@ public struct ClassHost: Sendable {
         try await send(ClassRequest(.retryFailedLabs), to: name, expecting: "retried its failed labs")
     }
 
+    /// - Throws: ``LabError`` if the host cannot save the status of the class, so that waiting for it would be in vain.
+    func checkDiskSpace(for name: String) async throws {
+        guard try await run(Self.script("probe", name)).contains("full") else { return }
+        throw LabError(
+            "\(self.name) cannot save the state of class \"\(name)\": the disk of its machine store is full. Free some space, "
+                + "and repeat the command")
+    }
+
+    /// Returns the last lines that the server of a class has logged.
+    func logTail(of name: String) async throws -> String { try await run(Self.script("log", name)) }
+
     private func send(_ request: ClassRequest, to name: String, expecting outcome: String) async throws {
         try await run(Self.script("check", name), input: Data(request.token.utf8))
         var polling = Polling(within: .seconds(90), every: .milliseconds(500))

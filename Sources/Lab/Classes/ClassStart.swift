@@ -124,12 +124,31 @@ package struct ClassStart {
 
     /// One lab of emulated machines can take half an hour.
     private static let stallTimeout = Duration.seconds(3600)
+    /// A server lists its students within seconds, long before their labs are ready.
+    private static let listingTimeout = Duration.seconds(90)
+    private static let hostCheckInterval = Duration.seconds(15)
+
+    /// Fails if a reachable host will never report progress, because its disk is full or its server does not start.
+    private func check(
+        _ host: String, of director: ClassDirector, phases: [Int: ClassStatus.Seat.Phase], after waited: Duration
+    ) async throws {
+        let name = director.plan.name
+        let students = director.plan.students.filter { $0.host == host }
+        guard students.contains(where: { ![.ready, .failed].contains(phases[$0.number]) }) else { return }
+        try await director.host(host).checkDiskSpace(for: name)
+        guard waited >= Self.listingTimeout, students.contains(where: { phases[$0.number] == nil }) else { return }
+        let log = try await director.host(host).logTail(of: name)
+        throw LabError(
+            "\(host) has not started class \"\(name)\". Fix the cause in its log, and repeat the command:\n\(log.trimmed)")
+    }
 
     /// Shows the progress until everybody can begin.
     private func wait(for director: inout ClassDirector, since start: Instant) async throws {
         var known: [Int: ClassStatus.Seat.Phase] = [:]
         var failures = 0
-        let deadline = Instant.now + .seconds(30)
+        let began = Instant.now
+        let deadline = began + .seconds(30)
+        var nextHostCheck = began + Self.hostCheckInterval
         var polling = Polling(within: Self.stallTimeout, every: .seconds(1))
         while true {
             let reports = try await director.update()
@@ -165,6 +184,12 @@ package struct ClassStart {
                 }
             }
             if director.plan.students.allSatisfy({ [.ready, .failed].contains(known[$0.number]) }) { break }
+            if Instant.now >= nextHostCheck {
+                for report in reports where report.error == nil {
+                    try await check(report.host, of: director, phases: known, after: began.elapsed)
+                }
+                nextHostCheck = Instant.now + Self.hostCheckInterval
+            }
             guard try await polling.next() else {
                 throw LabError(
                     "no student's lab has made progress for \(Self.stallTimeout.brief). See classes/\(director.plan.name)/log in the "

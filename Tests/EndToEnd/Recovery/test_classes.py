@@ -8,7 +8,7 @@ from pathlib import Path
 import failures
 from class_life import UP, instructor_ui, remains
 from failures import STORE
-from harness import sh
+from harness import eventually, sh
 
 
 def test_a_class_grows_and_ends_while_its_web_ui_is_open() -> None:
@@ -36,3 +36,18 @@ def test_repeating_the_command_retries_a_lab_that_has_failed() -> None:
         assert "can begin" in sh(f"{UP} 1")
     finally:
         sh("lab class down life")
+
+
+def test_a_host_that_cannot_save_the_status_fails_the_command_and_recovers() -> None:
+    Path("lab.yaml").write_text("name: life\nstandIns: true\nmachines: {m1: {role: none}}\n")
+    folder = STORE / "classes/life"
+    # This has room for the roster, but not for everything that the server writes.
+    sh(f"mkdir -p {folder}; mount -t tmpfs -o size=12k tmpfs {folder}")
+    try:
+        assert "disk of its machine store is full" in sh(f"timeout 120 {UP} 1", fails=True)
+        sh(f"mount -o remount,size=10m {folder}")
+        assert "can begin" in sh(f"{UP} 1")
+    finally:
+        sh(f"rm {folder}/roster.json")
+        eventually(lambda: not (folder / "guard.lock").exists())
+        sh(f"umount --lazy {folder}; rmdir {folder}; lab class down life")

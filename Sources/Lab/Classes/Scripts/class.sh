@@ -4,6 +4,8 @@
 # apply   takes a roster from the input, and starts `lab class serve` unless it runs
 # status  prints the status, if there is one
 # check   takes an ID from the input, which the status has once all exercises are checked again
+# probe   prints "full" unless the disk has room for another status
+# log     prints the end of the server's log
 # end     removes the roster, so that the server removes the labs
 # find    prints the class's folder until the server has removed its files
 folder=${MACHINE_STORAGE_PATH:-$HOME/.docker/machine}/classes/$2
@@ -21,6 +23,11 @@ apply)
     ;;
 status) cat "$folder/status.json" 2>/dev/null || : ;;
 check) cat >"$folder/.check" && mv "$folder/.check" "$folder/check" ;;
+probe)
+    trap 'rm -f "$folder/.probe"' EXIT
+    { cat "$folder/status.json" 2>/dev/null; head -c 4096 /dev/zero; } >"$folder/.probe" 2>/dev/null || echo full
+    ;;
+log) tail -n 3 "$folder/log" ;;
 end) rm -f "$folder/roster.json" ;;
 find) [ ! -e "$folder/guard.lock" ] || echo "$folder" ;;
 esac

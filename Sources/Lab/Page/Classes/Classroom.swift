@@ -85,6 +85,7 @@ public actor Classroom {
     /// The last state of each student before a restart.
     private let former: [ClassStatus.Seat]
     private var status: ClassStatus
+    private var isStatusSaved = true
 
     /// - Throws: ``LabError`` if this host has no such class.
     public init(_ name: String, store: ClassStore, host: Host) throws {
@@ -259,14 +260,25 @@ public actor Classroom {
             "class", ["name": name, "host": ProcessInfo.processInfo.hostName, "language": roster?.language ?? "en"])
         await overview.set("exam", roster?.exam?.labels.flatMap(\.self))
         await overview.set("time", Self.time())
-        guard seats != status.seats else { return }
+        guard seats != status.seats || !isStatusSaved else { return }
         for seat in seats {
             let old = status.seats.first { $0.number == seat.number }
             guard old?.phase != seat.phase else { continue }
             log("student \(seat.number): \(seat.phase.rawValue)\(seat.detail.isEmpty ? "" : ": \(seat.detail)")")
         }
         status.seats = seats
-        do { try store.save(status) } catch { log("\(error)") }
+        saveStatus()
+    }
+
+    /// After a failure, the next report tries again.
+    private func saveStatus() {
+        do {
+            try store.save(status)
+            isStatusSaved = true
+        } catch {
+            isStatusSaved = false
+            log("\(error)")
+        }
     }
 
     /// A value that changes every 5 seconds. Connections do not end by themselves when a host is gone.
@@ -356,7 +368,7 @@ public actor Classroom {
 
     private func announce(_ change: @Sendable (inout ClassStatus) -> Void) {
         change(&status)
-        do { try store.save(status) } catch { log("\(error)") }
+        saveStatus()
     }
 
     func admitStudent(_ entry: PageRequest.Entry, _ id: UUID) async -> PageEntrance {

@@ -131,6 +131,13 @@ public struct ClassHost: Sendable {
                 + "and repeat the command")
     }
 
+    /// - Throws: ``LabError`` unless the file exists on this host, and has a PEM block whose label ends with `label`.
+    func checkPEMFile(_ path: String, label: String, option: String) async throws {
+        let search = ShellWord.quote(all: ["grep", "-qs", "-e", "-----BEGIN .*\(label)-----", "--", path])
+        guard try await run("\(search) || echo invalid").contains("invalid") else { return }
+        throw LabError("cannot read a \(label.lowercased()) from \(path) on \(name): give \(option) the path of a PEM file there")
+    }
+
     /// Returns the last lines that the server of a class has logged.
     func logTail(of name: String) async throws -> String { try await run(Self.script("log", name)) }
 

@@ -76,6 +76,10 @@ package struct ClassStart {
             guard let report = try await host.report(), report.version != nil else {
                 throw LabError("\(name) has no Swarmlab; install it with: lab host add \(name)")
             }
+            if let certificate = plan.certificate, let key = plan.certificateKey {
+                try await host.checkPEMFile(certificate, label: "CERTIFICATE", option: "--certificate")
+                try await host.checkPEMFile(key, label: "PRIVATE KEY", option: "--certificate-key")
+            }
             try await host.connection?.shareRegistrySettings(of: director.root, environment: director.environment)
             let known = plan.hosts.firstIndex { $0.name == name }
             if known == nil, try await host.status(of: plan.name) == nil, try await host.isTaken(port: plan.port) {
@@ -130,13 +134,14 @@ package struct ClassStart {
 
     /// Fails if a reachable host will never report progress, because its disk is full or its server does not start.
     private func check(
-        _ host: String, of director: ClassDirector, phases: [Int: ClassStatus.Seat.Phase], after waited: Duration
+        _ host: String, isServing: Bool, of director: ClassDirector, phases: [Int: ClassStatus.Seat.Phase], after waited: Duration
     ) async throws {
         let name = director.plan.name
         let students = director.plan.students.filter { $0.host == host }
         guard students.contains(where: { ![.ready, .failed].contains(phases[$0.number]) }) else { return }
         try await director.host(host).checkDiskSpace(for: name)
-        guard waited >= Self.listingTimeout, students.contains(where: { phases[$0.number] == nil }) else { return }
+        let hasStarted = isServing && students.allSatisfy { phases[$0.number] != nil }
+        guard waited >= Self.listingTimeout, !hasStarted else { return }
         let log = try await director.host(host).logTail(of: name)
         throw LabError(
             "\(host) has not started class \"\(name)\". Fix the cause in its log, and repeat the command:\n\(log.trimmed)")
@@ -186,7 +191,8 @@ package struct ClassStart {
             if director.plan.students.allSatisfy({ [.ready, .failed].contains(known[$0.number]) }) { break }
             if Instant.now >= nextHostCheck {
                 for report in reports where report.error == nil {
-                    try await check(report.host, of: director, phases: known, after: began.elapsed)
+                    let isServing = report.status?.address.isEmpty == false
+                    try await check(report.host, isServing: isServing, of: director, phases: known, after: began.elapsed)
                 }
                 nextHostCheck = Instant.now + Self.hostCheckInterval
             }

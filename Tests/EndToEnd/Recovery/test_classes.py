@@ -51,3 +51,15 @@ def test_a_host_that_cannot_save_the_status_fails_the_command_and_recovers() -> 
         sh(f"rm {folder}/roster.json")
         eventually(lambda: not (folder / "guard.lock").exists())
         sh(f"umount --lazy {folder}; rmdir {folder}; lab class down life")
+
+
+def test_a_certificate_is_checked_first_and_may_have_a_relative_path() -> None:
+    Path("lab.yaml").write_text("name: life\nstandIns: true\nmachines: {m1: {role: none}}\n")
+    up = f"timeout 120 {UP} 1 --certificate own.pem --certificate-key own.key"
+    try:
+        assert "cannot read a certificate from" in sh(up, fails=True)
+        sh("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -out own.pem -keyout saved.key; echo garbage >own.key")
+        assert "cannot read a private key from" in sh(up, fails=True)
+        assert "can begin" in sh(f"mv saved.key own.key; {up}")
+    finally:
+        subprocess.run(["lab", "class", "down", "life"], capture_output=True, check=False)

@@ -109,7 +109,11 @@ struct ClassUp: AsyncParsableCommand {
             let content = plan.exam == nil ? "uses \(plan.lab)" : "is another exam"
             throw LabError("class \"\(name)\" \(content); end it first (lab class down \(name)), or choose another --name")
         }
-        if let certificate { (plan.certificate, plan.certificateKey) = (certificate, certificateKey) }
+        if let certificate, let certificateKey {
+            // The server runs in another directory.
+            plan.certificate = URL(filePath: certificate).absoluteURL.path
+            plan.certificateKey = URL(filePath: certificateKey).absoluteURL.path
+        }
         let names = try students.map { try StudentNames.read($0) } ?? (plan.students.isEmpty ? [""] : plan.students.map(\.name))
         if students != nil, names.contains(where: { !$0.isEmpty }) {
             Terminal.print("Students: \(names.count)")

@@ -65,3 +65,13 @@ def test_a_suspension_ends_a_stall_and_prolongs_other_faults() -> None:
     assert sleeper_state() == "T" and len(faults()) == 1
     sh("lab heal --check")
     assert sleeper_state() == "S" and faults() == []
+
+
+def test_a_program_that_outlives_its_killed_command_does_not_break_the_next_one() -> None:
+    Path("lab.yaml").write_text("name: life\nstandIns: true\nmachines: {m1: {role: none}, m2: {role: none}}\n")
+    sh("lab up --light; lab fault block m1 --port 5432 --for 10m")
+    # While this holds the lock, the programs of both commands wait in the machine.
+    on("m1", "sudo systemd-run --quiet flock /run/lab-faults/lock sleep 8")
+    sh("timeout --signal KILL 3 lab heal", fails=True)
+    sh("lab heal")
+    assert faults() == [] and "5432" not in on("m1", "sudo nft list ruleset")

@@ -22,7 +22,8 @@ package enum FaultProgram {
     ///
     /// - Parameter words: `check NEED…`, `begin NEED…`, `verify active|ended` or `kill PROCESS`.
     package static func command(_ words: [String]) -> String {
-        let start = #"mkdir -p "${0%/*}" && cat >"$0" && bash "$0" "$@""#
+        // Each call has its own file, because the program of a killed command may still be waiting for the lock.
+        let start = #"file=$0.$$; trap 'rm -f "$file"' EXIT; mkdir -p "${0%/*}" && cat >"$file" && bash "$file" "$@""#
         return ShellWord.quote(all: ["sudo", "sh", "-c", start, "/run/lab-faults/new"] + words)
     }
 

@@ -136,7 +136,7 @@ begin_record() { # ID:SECONDS...
 begin() {
     local now row end=0
     ! is_cloud_image || stop_llmnr
-    mv $FOLDER/new $FOLDER/program
+    mv "$0" $FOLDER/program
     systemctl stop 'lab-faults-*.timer' 2>/dev/null || :
     read -r now _ </proc/uptime
     echo "${now%.*}" >$FOLDER/begin

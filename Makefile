@@ -66,9 +66,8 @@ NAME =
 
 SOFTWARE = $(abspath $(SWARMLAB_BUILD_CACHE))/software
 PROGRAMS = $(abspath .build)/programs
-# Swift Testing starts all tests at once by default, and then tests with timeouts fail on a busy host.
 # ORCHESTRATORS=engine verifies the tier swarm itself against Docker's Swarm mode.
-WITH_TOOLS = env SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=8 ORCHESTRATORS='$(or $(ORCHESTRATORS),swarmd)' \
+WITH_TOOLS = env ORCHESTRATORS='$(or $(ORCHESTRATORS),swarmd)' \
 	SWARMLAB_PROGRAMS=$(PROGRAMS) SWARMLAB_SWARMD=$(PROGRAMS)/swarmd SWARM=$(PROGRAMS)/swarm PACKAGES=$(abspath .build/packages) \
 	CLIENTS=$(abspath .build/client-tools/bin) RUNNERS=$(abspath .build/runner-tools/bin) ANSIBLE=$(abspath .build/system-tools/bin) \
 	SOFTWARE=$(SOFTWARE) SYSTEMS=$(abspath $(SWARMLAB_BUILD_CACHE))/systems

@@ -333,7 +333,7 @@ let package = Package(
         tests(
             "NameServiceTests", at: "Tests/Unit/Shared/NameService",
             uses: ["SeededRandom", "NameService", "IPAddresses", .nioCore, .nioPosix]),
-        tests("BasicsTests", at: "Tests/Unit/Shared/Basics", uses: ["Basics"]),
+        tests("BasicsTests", at: "Tests/Unit/Shared/Basics", uses: ["Basics", "TestParallelism"]),
         tests("GoFlagsTests", at: "Tests/Unit/Shared/GoFlags", uses: ["GoFlags"]),
         tests("ProcessesTests", at: "Tests/Unit/Shared/Processes", uses: ["Processes"]),
         tests("DockerAPIClientTests", at: "Tests/Unit/Shared/DockerAPIClient", uses: ["DockerAPIClient", .nioCore, .nioPosix]),
@@ -383,6 +383,8 @@ let package = Package(
 
         // MARK: Test support and benchmarks
 
+        // It applies to the whole test bundle, so one test target depends on it.
+        .target(name: "TestParallelism", path: "Tests/Support/TestParallelism", publicHeadersPath: "."),
         module("Checkout", at: "Tests/Support/Checkout", optimized: false),
         module("SeededRandom", at: "Tests/Support/SeededRandom", optimized: false),
         module("TestRequirements", at: "Tests/Support/TestRequirements", optimized: false),

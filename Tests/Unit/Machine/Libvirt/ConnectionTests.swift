@@ -18,11 +18,11 @@ struct ConnectionTests {
     }
 
     @Test func `an unreachable daemon is an error with the URI`() {
-        let error = libvirtError { _ = try Connection(uri: "qemu:///system?socket=/nonexistent/socket&mode=legacy") }
+        let error = libvirtError { _ = try Connection(uri: "qemu:///system?socket=/run/no-such-directory/socket&mode=legacy") }
         #expect(error?.code == .systemError)
         #expect(error?.systemError == ENOENT)
         #expect(error?.description.hasPrefix("cannot connect to libvirt at qemu:///system") == true)
-        #expect(error?.message.contains("/nonexistent/socket") == true)
+        #expect(error?.message.contains("/run/no-such-directory/socket") == true)
     }
 
     @Test func `errors are recognised in any language`() {

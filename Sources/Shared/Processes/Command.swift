@@ -187,14 +187,11 @@ extension Command {
     /// Subprocess would crash: swift-subprocess issue 367.)
     private static func write(_ input: Data, to writer: StandardInputWriter) async throws {
         if !input.isEmpty {
-            ignoreBrokenPipes
+            BrokenPipes.turnIntoErrors()
             _ = try? await writer.write([UInt8](input))
         }
         try await writer.finish()
     }
-
-    /// Turns writing to a program that has exited into an error instead of a fatal signal.
-    private static let ignoreBrokenPipes: Void = { _ = signal(SIGPIPE, SIG_IGN) }()
 
     private func collect(
         _ sequence: SubprocessOutputSequence, _ stream: OutputStream,

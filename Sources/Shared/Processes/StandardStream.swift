@@ -21,8 +21,7 @@ public final class StandardStream: Sendable {
 
     init(descriptor: Int32) {
         self.descriptor = descriptor
-        // Unlike an ignored signal, a handler is not inherited by other programs.
-        signal(SIGPIPE) { _ in }
+        BrokenPipes.turnIntoErrors()
     }
 
     /// The first failure. Everything after it was dropped.

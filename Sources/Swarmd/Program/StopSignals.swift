@@ -1,5 +1,6 @@
 @preconcurrency import Dispatch
 import Glibc
+import Processes
 
 /// SIGTERM and SIGINT, as requests to stop.
 struct StopSignals: Sendable {
@@ -17,7 +18,7 @@ struct StopSignals: Sendable {
             return source
         }
         continuation.onTermination = { [sources] _ in for source in sources { source.cancel() } }
-        signal(SIGPIPE, SIG_IGN)
+        BrokenPipes.turnIntoErrors()
     }
 
     /// Returns after the first signal, or when the task is cancelled.

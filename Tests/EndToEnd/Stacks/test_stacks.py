@@ -125,10 +125,10 @@ def test_machines_are_as_tutorials_and_tools_expect(shared: Swarm, tmp_path: Pat
     assert folder == tmp_path / "a-test"
     assert "Leader" in (folder / "swarm.txt").read_text()
     assert "dockerd" in (folder / "worker-1.log").read_text()
-    # Docker's client finds the shared.
+    # Docker's client finds the swarm.
     context = f"lab-cluster.{shared.instance}"
-    nodes = subprocess.run(["docker", "--context", context, "node", "ls"], capture_output=True, text=True, timeout=60, check=True)
-    assert "worker-1" in nodes.stdout
+    nodes = subprocess.run(["docker", "--context", context, "node", "ls"], capture_output=True, text=True, timeout=60, check=False)
+    assert "worker-1" in nodes.stdout, nodes.stderr
 
 
 def test_only_a_command_that_has_run_can_fail(shared: Swarm) -> None:

@@ -49,6 +49,23 @@ struct MoveTests {
         #expect(try await cluster[2].sh("docker info -f '{{.Swarm.LocalNodeState}}'") == "inactive")
     }
 
+    /// The leader lists only itself as a manager, and its store refuses the certificate that the node returns with.
+    @Test(arguments: Orchestrator.swarmdOnly)
+    func `a manager that was promoted again while off joins a single manager`(_ orchestrator: Orchestrator) async throws {
+        let cluster = try await Cluster(orchestrator, managers: 2)
+        // A line of the signature.
+        let former = try await cluster[1].sh("tail -n 3 /run/swarmd/peer/ca.crt | head -n 1")
+        try await cluster.powerOff([cluster[2]])
+        try await cluster[1].sh("timeout 30 docker swarm init --force-new-cluster")
+        try await eventually("the former authority is no longer trusted") {
+            try await !cluster[1].sh("cat /run/swarmd/peer/ca.crt").contains(former)
+        }
+        try await eventually("the node is promoted") { try await cluster[1].attempt("docker node promote node-2").succeeded }
+
+        try await cluster.powerOn([cluster[2]])
+        try await allManagersServe(cluster)
+    }
+
     @Test(arguments: Orchestrator.swarmdOnly)
     func `a manager demoted while off returns as a worker`(_ orchestrator: Orchestrator) async throws {
         let cluster = try await Cluster(orchestrator, managers: 3)

@@ -129,11 +129,14 @@ public struct Machine: Sendable {
         return await driver.host.consoleTail(of: driver.domainName, lines: 200)
     }
 
+    /// - Throws: `MachineError.hostNotRunning`, or the reason why the state is unknown.
     func requireRunning() async throws {
         let state: MachineState
-        do { state = try await self.state() } catch MachineError.libvirtUnavailable(let text, let remedy) {
-            throw MachineError.libvirtUnavailable(text, remedy: remedy)
-        } catch { throw MachineError.hostNotRunning }
+        do {
+            state = try await self.state()
+        } catch MachineError.domainMissing {
+            throw MachineError.hostNotRunning
+        }
         guard state == .running else { throw MachineError.hostNotRunning }
     }
 

@@ -69,7 +69,7 @@ struct StoreKeyFollower {
     /// - Returns: nil if this manager has them already, or is no member of the store any more.
     func missedKeys() async throws -> ManagerKeys? {
         let record = saved.record
-        guard !saved.isClosed, record.membership.managers.count > 1 else { return nil }
+        guard !saved.isClosed, record.knowsOtherManagers else { return nil }
         // The others refuse an expired certificate. The manager's start holds up the regular renewal.
         if !record.credentials.identity.isValid(at: Date()) { try await renewCertificate() }
         let runtime = runningManager()

@@ -147,7 +147,7 @@ final class ManagerSupervisor {
     /// - Parameter namingSuccessor: false leaves the other managers to an election, as Docker's leader does.
     func stop(namingSuccessor: Bool = true) async {
         interruptStart()
-        let hasOthers = saved.record.membership.managers.count > 1
+        let hasOthers = saved.record.knowsOtherManagers
         await running?.stop(namingSuccessor: namingSuccessor || !hasOthers)
         state = .stopped
     }

@@ -31,11 +31,18 @@ def copy_without_engines(user: Mapping[str, str], target: Path, current_context:
             (target / entry.name).symlink_to(entry)
     settings = {**_read(source / "config.json"), "currentContext": current_context}
     (target / "config.json").write_text(json.dumps(settings))
-    for entry in source.glob(f"contexts/*/{_context_id(image_engine(user))}"):
-        copy = target / entry.relative_to(source)
-        copy.mkdir(parents=True)
-        for child in entry.iterdir():
-            (copy / child.name).symlink_to(child)
+    link_context(user, target, image_engine(user))
+
+
+def link_context(user: Mapping[str, str], target: Path, name: str) -> None:
+    """Makes one of the user's contexts available in the configuration directory `target`, if it exists."""
+    source = _directory(user)
+    # The client does not look for certificates behind a link to a directory.
+    for file in filter(Path.is_file, source.glob(f"contexts/*/{_context_id(name)}/**/*")):
+        link = target / file.relative_to(source)
+        link.parent.mkdir(parents=True, exist_ok=True)
+        if not link.is_symlink():
+            link.symlink_to(file)
 
 
 def _selected_sockets(user: Mapping[str, str]) -> list[str]:

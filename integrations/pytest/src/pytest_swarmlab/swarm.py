@@ -13,7 +13,7 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
 
-from . import environment
+from . import client_config, environment
 from .commands import CommandFailed, run
 from .folders import Folder
 from .machine import Machine
@@ -62,8 +62,12 @@ class Swarm:
 
     def create(self, with_checkpoint: bool = False, *, start: Sequence[str] = ("up",)) -> None:
         """Brings the lab up with the verb and the options in `start`."""
-        self.strict = json.loads(run("lab", "validate", "--file-only", "--format", "json", str(self.file)))["strict"]
+        description = json.loads(run("lab", "validate", "--file-only", "--format", "json", str(self.file)))
+        self.strict = description["strict"]
         self.lab(*start)
+        # `lab` has added its context to the user's configuration, which tests do not see.
+        if isolated := environment.applied_value("DOCKER_CONFIG"):
+            client_config.link_context(environment.of_user(), Path(isolated), f"lab-{description['name']}.{self.instance}")
         self._refresh()
         if with_checkpoint:
             try:

@@ -15,9 +15,15 @@ import Testing
     }
 
     private func run(_ steps: [Step], _ fleet: FakeFleet, options: LabRunner.Options = .init()) async throws -> RunReport {
-        let store = LabStore(root: URL(filePath: "/nonexistent"))
+        try await run(topology(steps), fleet, options: options)
+    }
+
+    private func run(_ topology: Topology, _ fleet: FakeFleet, options: LabRunner.Options = .init()) async throws -> RunReport {
+        let fixture = LabFixture(fleet)
+        try FileManager.default.createDirectory(at: fixture.root, withIntermediateDirectories: true)
+        defer { fixture.end() }
         let lab = Workspace(
-            topology: topology(steps), file: URL(filePath: "/tmp/x.yaml"), source: "", fleet: fleet, store: store)
+            topology: topology, file: fixture.root.appending(path: "x.yaml"), source: "", fleet: fleet, store: fixture.store)
         return try await LabRunner(lab, options: options).run()
     }
 
@@ -33,10 +39,7 @@ import Testing
         for orchestrator in Orchestrator.allCases {
             var topology = topology([Step(name: "s", action: .run("echo $MACHINE_ORCHESTRATOR", on: .host))])
             topology.orchestrator = orchestrator
-            let lab = Workspace(
-                topology: topology, file: URL(filePath: "/tmp/x.yaml"), source: "", fleet: FakeFleet(machines: []),
-                store: LabStore(root: URL(filePath: "/nonexistent")))
-            #expect(try await LabRunner(lab).run().results.first?.output == "\(orchestrator.rawValue)\n")
+            #expect(try await run(topology, FakeFleet(machines: [])).results.first?.output == "\(orchestrator.rawValue)\n")
         }
     }
 

@@ -99,7 +99,7 @@ def test_failure(swarm):
     command = f"{sys.executable} -m pytest -p pytest_swarmlab.plugin -p no:cacheprovider --swarmlab cluster.yaml"
     output = sh(command, status=1)
     assert "1 failed, 1 passed" in output
-    assert f"--allow {OFFICE}:{MAIL}" in output
+    assert f"--swarmlab-allow={OFFICE}:{MAIL}" in output
     assert production.take() == set()
     sh(f"{command} --swarmlab-spares 0 --swarmlab-allow {OFFICE}:{MAIL} -k failure")
     assert production.take() == {f"{OFFICE}:{MAIL}"}

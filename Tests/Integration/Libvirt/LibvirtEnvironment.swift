@@ -4,7 +4,7 @@ import Libvirt
 @testable import LibvirtTests
 
 /// The test environment of `scripts/environments/testbed`: a real libvirtd with QEMU in private namespaces. Suites that require it are only
-/// enabled there: `scripts/environments/testbed swift test --filter Bed`.
+/// enabled there: `make test TIER=machine`.
 enum LibvirtEnvironment {
     /// Returns a name that no other test uses. It is short enough for a network device.
     static func uniqueName(_ prefix: String) -> String {

@@ -34,7 +34,7 @@ images: setup ## build the programs, and the missing guest and container images
 	@scripts/build/all --images
 
 # It builds nothing, because it runs as root.
-install: ## install what `make images` has built: PREFIX=/usr/local
+install: ## install what `make images` built: PREFIX=/usr/local, DESTDIR=DIR
 	@cmp -s bin/swarm images/containers/swarm/root/bin/swarm \
 		|| { echo 'install: the programs or their images are not built: run "make images" first' >&2; exit 1; }
 	scripts/build/install-files "$(DESTDIR)$(PREFIX)"
@@ -81,7 +81,7 @@ test-unit: ## run the unit tests, without machines or root: FILTER=REGEX
 	@$(BUILD_TESTS)
 	@$(RUN_TESTS) --tier=unit
 
-test: ## run lint and the fixed set of tests: TIER=NAME, FILTER=REGEX
+test: ## run lint and the fixed tests: TIER=NAME, FILTER=REGEX, LIST=1
 	@$(PREPARE_TESTS)
 	@$(RUN_TESTS)
 

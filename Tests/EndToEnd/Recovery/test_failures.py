@@ -40,6 +40,14 @@ def test_up_waits_for_libvirt_and_takes_no_failure_for_absence() -> None:
     assert on("m1", "cat data") == "precious" and checkpoints() == {"good"}
 
 
+def test_a_failed_libvirt_call_is_not_reported_as_a_stopped_machine() -> None:
+    bring_up()
+    for command in ("machine ip m1", "lab exec life -- true"):
+        results = [failures.with_failing_call(command, call) for call in range(1, 9)]
+        assert any(result.status != 0 for result in results), command
+        assert [result.text for result in results if "not running" in result.text] == [], command
+
+
 @pytest.mark.parametrize(("kind", "driver"), [("--light", "lxc"), ("", "qemu")])
 def test_a_repair_keeps_the_disk_of_a_missing_domain(kind: str, driver: str) -> None:
     bring_up(kind)

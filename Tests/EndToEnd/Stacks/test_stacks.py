@@ -128,7 +128,8 @@ def test_machines_are_as_tutorials_and_tools_expect(shared: Swarm, tmp_path: Pat
     # Docker's client finds the swarm.
     context = f"lab-cluster.{shared.instance}"
     nodes = subprocess.run(["docker", "--context", context, "node", "ls"], capture_output=True, text=True, timeout=60, check=False)
-    assert "worker-1" in nodes.stdout, nodes.stderr
+    assert nodes.returncode == 0, nodes.stderr
+    assert "worker-1" in nodes.stdout
 
 
 def test_only_a_command_that_has_run_can_fail(shared: Swarm) -> None:

@@ -102,7 +102,9 @@ def test_a_strangers_lesson_asks_once_for_each_content() -> None:
     assert f"read and change {Path('../private').resolve()}" in output
     assert "--trust" in output
     assert sh("machine ls -q") == ""
-    assert "--trust" not in sh(f"echo y | script --quiet --command '{learn.replace('</dev/null', '')}' /dev/null")
+    # This run has to bring the lab up before it is interrupted.
+    in_terminal = learn.replace("</dev/null", "").replace("INT 10", "INT 45")
+    assert "--trust" not in sh(f"echo y | script --quiet --command '{in_terminal}' /dev/null")
     assert Path("has-run").exists()
     assert "does not come with Swarmlab" not in sh(learn)
     Path("first-steps.yaml").write_text(STRANGER.replace("has-run", "other"))

@@ -42,7 +42,8 @@ def attempt(command: str, seed: int, dice: random.Random, seconds: float) -> Res
     result = run(command)
     print(f": status {result.status}", flush=True)
     # `lab exec` passes on the status of a killed ssh, and exits with 255 if it cannot reach a machine.
-    is_passed_on = command.startswith("lab exec") and result.status in (137, 255)
+    is_ssh_killed = description.startswith("a child is killed") and result.status == 137
+    is_passed_on = command.startswith("lab exec") and (is_ssh_killed or result.status == 255)
     assert result.status in (0, 1, 2, 130, 141) or is_passed_on or description.startswith("SIG"), result.text
     assert result.status not in (-4, -6, -11) and not JARGON.search(result.text), result.text
     if result.status != 0:

@@ -45,8 +45,8 @@ let package = Package(
             "MachineCore", at: "Sources/Machine/Core",
             uses: [
                 "MachineRegistry", "MachineFolders", "MachineHost", "MachineModel", "Migration", "Libvirt", "DockerAPI",
-                "DockerAPIClient", "IPAddresses", "NameService", "Processes", "GoFlags", "GoTemplate", "Basics", "PortProbing",
-                .x509, .cryptoExtras, .crypto, .nioCore, .nioPosix, .logging,
+                "DockerAPIClient", "IPAddresses", "NameService", "NFTables", "Processes", "GoFlags", "GoTemplate", "Basics",
+                "PortProbing", .x509, .cryptoExtras, .crypto, .nioCore, .nioPosix, .logging,
             ], embeds: "Scripts", optimized: false),
         // The machines' mirror of Docker Hub, with loaded images and stand-ins.
         module(
@@ -68,10 +68,10 @@ let package = Package(
         // QEMU's migration streams. They have a million records.
         module("Migration", at: "Sources/Machine/Migration"),
         module("Libvirt", at: "Sources/Machine/Libvirt", uses: ["CLibvirt"], optimized: false),
-        // libvirt's functions. The library is loaded when the first one is called.
+        // The functions of libvirt and of its libxml2. The libraries are loaded when the first one is called.
         .target(
             name: "CLibvirt", path: "Sources/Machine/CLibvirt",
-            cSettings: [.treatAllWarnings(as: .error, .when(configuration: .debug))]),
+            cSettings: [.unsafeFlags(["-isystem", "/usr/include/libxml2"]), .treatAllWarnings(as: .error, .when(configuration: .debug))]),
 
         // MARK: lab — clusters and scenarios from YAML
 
@@ -120,8 +120,9 @@ let package = Package(
         module("LabCompose", at: "Sources/Lab/Compose", uses: ["LabFile", "MachineModel", "Processes", .yaml], optimized: false),
         // The lab file and its meaning: machines, steps, kinds of faults and of expectations. Touches no machine.
         module(
-            "LabFile", at: "Sources/Lab/File", uses: ["MachineModel", "Processes", "Basics", "IPAddresses", .crypto, .yaml],
-            embeds: "Scripts", optimized: false, links: ["_FoundationICU"]),
+            "LabFile", at: "Sources/Lab/File",
+            uses: ["CPCRE2", "MachineModel", "Processes", "Basics", "IPAddresses", .crypto, .yaml], embeds: "Scripts"),
+        .systemLibrary(name: "CPCRE2", path: "Sources/Lab/CPCRE2"),
 
         // MARK: swarmd — the orchestrator in every machine
 
@@ -172,7 +173,6 @@ let package = Package(
         .systemLibrary(name: "CMount", path: "Sources/Swarmd/CMount"),
         module("Netlink", at: "Sources/Swarmd/Network/Netlink", uses: ["CNetlink", "SwarmModel", "IPAddresses"]),
         .systemLibrary(name: "CNetlink", path: "Sources/Swarmd/Network/CNetlink"),
-        module("NFTables", at: "Sources/Swarmd/Network/NFTables", uses: ["Processes"]),
         // The protocol between managers and agents: gRPC over mutual TLS.
         module(
             "SwarmRPC", at: "Sources/Swarmd/RPC",
@@ -222,6 +222,8 @@ let package = Package(
             uses: ["DockerAPI", "IPAddresses", .http, .nioCore, .nioPosix, .tls]),
         module("DockerAPI", at: "Sources/Shared/DockerAPI"),
         .systemLibrary(name: "CSystemCalls", path: "Sources/Shared/CSystemCalls"),
+        // Rules for nft(8) that data cannot inject syntax into, and the commands that load them.
+        module("NFTables", at: "Sources/Shared/NFTables", uses: ["Processes"]),
         module("Processes", at: "Sources/Shared/Processes", uses: [.subprocess]),
         // Go's text/template, for `--format` and the templates in service specs.
         module("GoTemplate", at: "Sources/Shared/GoTemplate"),
@@ -309,7 +311,7 @@ let package = Package(
         tests(
             "NetlinkTests", at: "Tests/Unit/Swarmd/Network/Netlink",
             uses: ["CNetlink", "IPAddresses", "Netlink", "SeededRandom", "SwarmModel"]),
-        tests("NFTablesTests", at: "Tests/Unit/Swarmd/Network/NFTables", uses: ["NFTables"]),
+        tests("NFTablesTests", at: "Tests/Unit/Shared/NFTables", uses: ["NFTables"]),
         tests(
             "SwarmRPCTests", at: "Tests/Unit/Swarmd/RPC",
             uses: [
@@ -448,12 +450,11 @@ func settings(optimized: Bool) -> [SwiftSetting] {
 /// Declares a library. Embedded files become constants of `PackageResources`, so that each program remains one file.
 func module(
     _ name: String, at path: String, uses dependencies: [Target.Dependency] = [], embeds resource: String? = nil,
-    excludes excluded: String? = nil, optimized: Bool = true, links libraries: [String] = []
+    excludes excluded: String? = nil, optimized: Bool = true
 ) -> Target {
     .target(
         name: name, dependencies: dependencies, path: path, exclude: excluded.map { [$0] } ?? [],
-        resources: resource.map { [.embedInCode($0)] }, swiftSettings: settings(optimized: optimized),
-        linkerSettings: libraries.map { .linkedLibrary($0) })
+        resources: resource.map { [.embedInCode($0)] }, swiftSettings: settings(optimized: optimized))
 }
 
 /// Declares an executable. It is linked statically, because machines and users have no Swift libraries.

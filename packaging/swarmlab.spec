@@ -12,7 +12,7 @@ Requires: qemu-system-aarch64-core
 %else
 Requires: qemu-system-x86-core
 %endif
-Requires: qemu-img, dnsmasq, e2fsprogs, xorriso, openssh-clients, curl, tmux, nftables, iproute, iproute-tc, ethtool, libvirt-daemon-lxc
+Requires: pcre2, qemu-img, dnsmasq, e2fsprogs, xorriso, openssh-clients, curl, tmux, nftables, iproute, iproute-tc, ethtool, libvirt-daemon-lxc
 Recommends: swarmlab-images, libvirt-client, skopeo, zstd, edk2-ovmf
 
 %description

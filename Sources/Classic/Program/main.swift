@@ -53,7 +53,7 @@ enum Program {
     }
 }
 
-signal(SIGPIPE, SIG_IGN)
+BrokenPipes.turnIntoErrors()
 let work = Task {
     try await Program.run(Array(CommandLine.arguments.dropFirst()), environment: ProcessInfo.processInfo.environment)
 }

@@ -32,7 +32,7 @@ struct ComposeFile {
     static func text(of url: URL) throws -> String {
         guard url.isFile else { throw LabError("there is no file \(url.path)") }
         guard FileManager.default.isReadableFile(atPath: url.path) else { throw LabError("you may not read \(url.path)") }
-        return String(try TopologyReader.text(of: url).trimmingPrefix("\u{FEFF}").map { $0 == "\r\n" || $0 == "\r" ? "\n" : $0 })
+        return String(try TopologyReader.text(of: url).map { $0 == "\r\n" || $0 == "\r" ? "\n" : $0 })
     }
 
     private static func parse(_ url: URL) throws -> [Node] {

@@ -10,6 +10,7 @@
 // Otherwise libvirt would find these functions in the program, and call them instead of its own.
 #pragma GCC visibility push(hidden)
 #include "CLibvirt.h"
+#include "loader.h"
 
 static void *library;
 static char *failure;
@@ -26,7 +27,7 @@ const char *libvirtLoadingError(void) {
     return failure;
 }
 
-static void *find(const char *name) {
+void *findLibraryFunction(const char *name) {
     void *function = libvirtLoadingError() ? NULL : dlsym(library, name);
     if (!function) {
         fprintf(stderr, "libvirt's library has no %s: install libvirt 8.2 or later\n", name);
@@ -36,7 +37,7 @@ static void *find(const char *name) {
 }
 
 #define CALL(result, name, parameters, arguments) \
-    result name parameters { return ((__typeof__(&name))find(#name)) arguments; }
+    result name parameters { return LOADED(name) arguments; }
 
 CALL(virConnectPtr, virConnectOpen, (const char *name), (name))
 CALL(virConnectPtr, virConnectOpenReadOnly, (const char *name), (name))

@@ -25,16 +25,6 @@ public struct DomainStatus: Hashable, Sendable {
         state == .shutOff && reason == Int32(VIR_DOMAIN_SHUTOFF_SHUTDOWN.rawValue)
     }
 
-    /// True if the domain was powered off from outside (`virsh destroy`, ``Domain/destroy()``).
-    public var wasDestroyed: Bool {
-        state == .shutOff && reason == Int32(VIR_DOMAIN_SHUTOFF_DESTROYED.rawValue)
-    }
-
-    /// True if the memory was saved, so that the next start continues from there.
-    public var wasSaved: Bool {
-        state == .shutOff && reason == Int32(VIR_DOMAIN_SHUTOFF_SAVED.rawValue)
-    }
-
     /// True if QEMU has paused the domain because it cannot write to a disk.
     public var hasDiskError: Bool {
         state == .paused && reason == Int32(VIR_DOMAIN_PAUSED_IOERROR.rawValue)

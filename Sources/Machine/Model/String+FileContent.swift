@@ -1,17 +1,10 @@
 import Foundation
 
 extension String {
-    /// Decodes a text file: UTF-8, or a wide encoding, in which some Windows programs save texts.
+    /// Decodes a text file: UTF-8, or UTF-16 if it has a byte order mark. Returns nil for anything else.
     package init?(fileContent data: Data) {
-        let encoding: Encoding =
-            switch Array(data.prefix(4)) {
-            case [0xFF, 0xFE, 0, 0], [0, 0, 0xFE, 0xFF]: .utf32
-            case let start where start.starts(with: [0xFF, 0xFE]) || start.starts(with: [0xFE, 0xFF]): .utf16
-            // Without a byte order mark, the file has to begin with an ASCII character.
-            case let start where start.count > 1 && start[0] != 0 && start[1] == 0: .utf16LittleEndian
-            case let start where start.count > 1 && start[0] == 0 && start[1] != 0: .utf16BigEndian
-            default: .utf8
-            }
-        self.init(data: data, encoding: encoding)
+        let isUTF16 = data.starts(with: [0xFF, 0xFE]) || data.starts(with: [0xFE, 0xFF])
+        guard let text = String(data: data, encoding: isUTF16 ? .utf16 : .utf8), !text.utf8.contains(0) else { return nil }
+        self = text
     }
 }

@@ -29,7 +29,7 @@ public enum UserData: Sendable, Equatable {
         guard let decoded = String(fileContent: data) else {
             throw .failed("the user data are not text in UTF-8: save them in that encoding")
         }
-        let text = decoded.trimmingPrefix("\u{feff}").replacing("\r\n", with: "\n").drop(while: \.isWhitespace)
+        let text = decoded.replacing("\r\n", with: "\n").drop(while: \.isWhitespace)
         let beginnings = ["#cloud-", "#!", "#include", "#part-handler", "## template:", "content-type:", "mime-version:"]
         guard beginnings.contains(where: text.prefix(20).lowercased().hasPrefix) else {
             throw .failed(

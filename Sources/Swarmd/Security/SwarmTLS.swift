@@ -7,8 +7,6 @@ import SwarmModel
 public enum SwarmTLS {
     /// The server name that clients verify. Only certificates of managers have it, so a worker cannot impersonate a manager.
     public static let managerServerName = NodeRole.manager.certificateName
-    /// The server name for joining nodes. Certificates of managers have it too.
-    public static let authorityServerName = RootAuthority.commonName
     /// The ALPN identifier of HTTP/2 (RFC 9113).
     public static let applicationProtocols = ["h2"]
 
@@ -33,7 +31,7 @@ public enum SwarmTLS {
     }
 
     /// Returns the settings for a joining node that knows the root certificate but has no certificate of its own yet. Use
-    /// `authorityServerName`.
+    /// `RootAuthority.commonName`.
     public static func joiningClient(roots: TrustRoots) throws -> TLSConfiguration {
         var configuration = TLSConfiguration.makeClientConfiguration()
         configuration.trustRoots = .certificates(try roots.nioCertificates)

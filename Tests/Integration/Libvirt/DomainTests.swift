@@ -19,7 +19,7 @@ struct DomainTests {
             #expect(error?.code == .operationInvalid)
             #expect(error?.operation == "start domain \(domain.name)")
             try domain.destroy()
-            #expect(try domain.state().wasDestroyed)
+            #expect(try domain.state().state == .shutOff)
             #expect(try domain.id == nil)
         }
     }
@@ -56,7 +56,7 @@ struct DomainTests {
         try LibvirtEnvironment.withDomain(xml: { LibvirtEnvironment.domainXML(named: $0) }) { domain in
             try domain.start()
             try domain.managedSave()
-            #expect(try domain.state().wasSaved)
+            #expect(try domain.state().state == .shutOff)
             #expect(try domain.hasManagedSave)
             try domain.start()
             #expect(try !domain.hasManagedSave)

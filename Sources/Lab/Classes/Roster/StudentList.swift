@@ -25,7 +25,7 @@ struct StudentList {
 
     init(_ text: String, of file: URL) {
         self.file = file
-        lines = String(text.trimmingPrefix("\u{FEFF}")).nonEmptyLines.filter { line in
+        lines = text.nonEmptyLines.filter { line in
             let isComment = line.hasPrefix("```") || line.hasPrefix("#") && !line.contains(/^#(\d|\s*[,;\t]|[^\s#].*[,;\t])/)
             return !isComment && !line.lowercased().hasPrefix("sep=")
         }

@@ -38,9 +38,9 @@ public enum StudentNames {
 
     private static func names(in file: URL) throws -> [String] {
         let data = try FileHandle(forReadingFrom: file).read(upToCount: 1 << 20) ?? Data()
-        guard !data.starts(with: "PK\u{3}\u{4}".utf8), !data.starts(with: [0xD0, 0xCF]),
-            let text = String(fileContent: data) ?? String(data: data, encoding: .windowsCP1252), !text.contains("\u{0}")
-        else { throw LabError("--students: \(file.relativePath) is not text: save it as CSV") }
+        guard let text = String(fileContent: data) else {
+            throw LabError("--students: \(file.relativePath) is not UTF-8 text: save it as \"CSV UTF-8\"")
+        }
         return try StudentList(text, of: file).names()
     }
 }

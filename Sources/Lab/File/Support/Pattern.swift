@@ -1,21 +1,17 @@
-/// A regular expression in ICU syntax. `^` and `$` match at every line, as in grep.
+/// A regular expression in the syntax of PCRE2. `^` and `$` match at every line, as in grep.
 public struct Pattern: Sendable, Equatable {
     @TaskLocal private static var deadline: SuspendingClock.Instant?
     /// The time of a search outside of ``limited(to:_:)``.
     private static let standardTime = Duration.seconds(10)
 
     public let text: String
-    private let expression: Expression
+    private let expression: CompiledPattern
 
     /// - Throws: ``PatternError`` if `text` is not a valid regular expression.
     public init(_ text: String) throws {
         self.text = text
-        // ICU compiles recursively, so the length must be limited.
         guard text.utf16.count <= 2000 else { throw PatternError(reason: "it is longer than 2000 characters") }
-        guard let expression = Expression(RepeatedGroups.asSets(in: text)) else {
-            throw PatternError(reason: Self.reason(of: text))
-        }
-        self.expression = expression
+        expression = try CompiledPattern(text)
     }
 
     /// Runs `body`, in which all searches together have this much time.
@@ -41,33 +37,6 @@ public struct Pattern: Sendable, Equatable {
     }
 
     public static func == (left: Pattern, right: Pattern) -> Bool { left.text == right.text }
-
-    /// Explains common mistakes, because the error of ICU gives no reason.
-    private static func reason(of text: String) -> String {
-        var depth = 0
-        var inSet = false
-        var escaped = false
-        for character in text {
-            if escaped { escaped = false; continue }
-            switch character {
-            case "\\": escaped = true
-            case "[" where !inSet: inSet = true
-            case "]": inSet = false
-            case "(" where !inSet: depth += 1
-            case ")" where !inSet:
-                depth -= 1
-                if depth < 0 { return "unmatched \")\"; write \\) for the character" }
-            default: break
-            }
-        }
-        if escaped { return "it ends in a single backslash" }
-        if inSet { return "unclosed \"[\"; write \\[ for the character" }
-        if depth > 0 { return "unclosed \"(\"; write \\( for the character" }
-        if let first = text.first, "*+?".contains(first) {
-            return "nothing before \"\(first)\" to repeat; write \\\(first) for the character"
-        }
-        return "check its brackets, braces and repetitions"
-    }
 }
 
 public struct PatternError: Error, Sendable {
@@ -77,14 +46,12 @@ public struct PatternError: Error, Sendable {
 /// A search that has given up, and so has found neither a match nor its absence.
 public struct UndecidedPattern: Error, CustomStringConvertible {
     let pattern: String
-    let limit: Expression.Limit
+    let limit: CompiledPattern.Limit
 
     public var description: String {
         switch limit {
         case .time:
             "the search for /\(pattern)/ did not end in time: avoid a repetition within a repetition, such as (\\w+ ?)+"
-        case .steps:
-            "the search for /\(pattern)/ needs too many steps: repeat a set instead of a group, and avoid a repetition within a repetition"
         case .memory:
             "the search for /\(pattern)/ needs too much memory: repeat a set instead of a group, such as [\\s\\S]* for (.*\\n)*"
         }

@@ -3,12 +3,12 @@ import MachineModel
 
 /// Converts lab files as editors, browsers and chats save them into plain YAML. Lines keep their numbers.
 package enum LabFileText {
-    /// Decodes UTF-8, or UTF-16, in which some Windows programs save texts.
+    /// Decodes a text file.
     ///
     /// - Throws: ``Diagnostic`` with the place of the first byte that is not text.
     package static func decode(_ data: Data) throws(Diagnostic) -> String {
         if let text = String(fileContent: data) { return text }
-        let valid = String(decoding: data, as: UTF8.self).unicodeScalars.prefix { $0 != "\u{FFFD}" }
+        let valid = String(decoding: data, as: UTF8.self).unicodeScalars.prefix { $0 != "\u{FFFD}" && $0 != "\0" }
         let (line, column) = position(of: valid.endIndex, in: valid)
         throw Diagnostic(
             line: line, column: column,

@@ -58,9 +58,6 @@ enum CreateFlags {
     static let orchestratorUsage = "Orchestrator of the swarm: swarmd or engine (Docker's Swarm mode)"
 
     static let ours: [Flag] = [
-        .bool(
-            "faithful", env: "MACHINE_FAITHFUL",
-            usage: "No effect: swarmd always fails where Docker's Swarm mode fails"),
         .bool("keep-on-failure", usage: "Keep a machine whose creation failed, for debugging"),
         .bool(
             "light", env: "MACHINE_LIGHT",

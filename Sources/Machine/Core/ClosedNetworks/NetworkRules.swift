@@ -4,6 +4,7 @@ import Foundation
 import IPAddresses
 import MachineHost
 import MachineModel
+import NFTables
 
 /// The table of nftables that closes a network. It is on the host and knows the network by its bridge, so no machine can evade it.
 ///
@@ -28,85 +29,94 @@ struct NetworkRules: Sendable {
     ].compactMap { IPv4Block($0) }
 
     /// The content of a datagram that only these very rules drop. It shows without privileges whether they are in force.
-    var mark: Data { Data(SHA256.hash(data: Data(chains.utf8)).prefix(8)) }
+    var mark: Data { Data(SHA256.hash(data: Data(chains.description.utf8)).prefix(8)) }
 
     /// The input for `nft -f`, which replaces all rules at once. The refused destinations stay.
-    var text: String {
+    var text: FilterText {
         """
-        table inet \(site.table)
-        flush table inet \(site.table)
-        table inet \(site.table) {
+        table inet \(word: site.table)
+        flush table inet \(word: site.table)
+        table inet \(word: site.table) {
         \(chains)
         chain mark_in_force {
             type filter hook output priority -400
-            ip daddr \(site.gateway) udp dport \(Self.namePort) @th,64,64 0x\(mark.hexadecimal) drop
+            ip daddr \(gateway) udp dport \(Self.namePort) @th,64,64 0x\(word: mark.hexadecimal) drop
         }
         }
         """
     }
 
-    private var chains: String { [filters, refusal, redirections].joined(separator: "\n") }
+    private var gateway: FilterText { "\(word: site.gateway)" }
 
-    private var filters: String {
-        let (bridge, gateway) = (site.bridge, site.gateway)
+    private var registryPorts: FilterText { site.registryPorts.map { port -> FilterText in "\(port)" }.joined(separator: ", ") }
+
+    private static func rules(_ rules: [FilterText]) -> FilterText { rules.joined(separator: "; ") }
+
+    private var chains: FilterText { [filters, refusal, redirections].joined(separator: "\n") }
+
+    private var filters: FilterText {
+        let bridge = site.bridge
         return """
             chain to_host {
                 type filter hook input priority -10
-                \(site.privateBridges.map { "iif \($0) drop" }.joined(separator: "; "))
+                \(Self.rules(site.privateBridges.map { "iif \($0) drop" }))
                 iif != \(bridge) accept
                 ip daddr { \(gateway), 255.255.255.255 } udp dport 67 accept
                 jump from_machine
-                \(mirrors(hops: 0).joined(separator: "; "))
+                \(Self.rules(mirrors(hops: 0)))
                 ip daddr \(gateway) udp dport 53 accept
-                ip daddr \(gateway) tcp dport { 53, \(site.registryPorts.map(String.init).joined(separator: ", ")) } accept
+                ip daddr \(gateway) tcp dport { 53, \(registryPorts) } accept
                 ip daddr \(gateway) icmp type echo-request accept
                 goto refuse
             }
             chain beyond_host {
                 type filter hook forward priority -10
-                \(site.privateBridges.map { "iif \($0) oif != \($0) drop" }.joined(separator: "; "))
+                \(Self.rules(site.privateBridges.map { "iif \($0) oif != \($0) drop" }))
                 iif != \(bridge) accept
                 oif \(bridge) accept
                 jump from_machine
-                \((mirrors(hops: 1) + internet).joined(separator: "; "))
+                \(Self.rules(mirrors(hops: 1) + internet))
                 goto refuse
             }
             chain internet {
-                \(nonPublicBlocks.map { "ip daddr \($0) goto refuse" }.joined(separator: "; "))
+                \(Self.rules(nonPublicBlocks.map { "ip daddr \(word: $0.description) goto refuse" }))
                 accept
             }
             chain from_machine {
                 meta nfproto != ipv4 drop
-                ip saddr != \(site.subnet) drop
+                ip saddr != \(word: site.subnet) drop
                 ct direction reply accept
-                \(ports.joined(separator: "; "))
+                \(Self.rules(ports))
             }
             """
     }
 
-    private var ports: [String] {
-        policy.allowed.flatMap { allowance -> [String] in
+    private var ports: [FilterText] {
+        policy.allowed.flatMap { allowance -> [FilterText] in
             guard case .port(let host, let number) = allowance else { return [] }
             return addresses(of: host).map { Self.accept($0, port: number) }
         }
     }
 
     /// Compares the destination as the machine has named it, before a Docker on the host translates a published port.
-    private static func accept(_ address: String, port: Int?) -> String {
-        "meta l4proto { tcp, udp } ct original ip daddr \(address)\(port.map { " ct original proto-dst \($0)" } ?? "") accept"
+    private static func accept(_ address: String, port: Int?) -> FilterText {
+        let destination: FilterText = "meta l4proto { tcp, udp } ct original ip daddr \(word: address)"
+        guard let port else { return "\(destination) accept" }
+        return "\(destination) ct original proto-dst \(port) accept"
     }
 
     /// Returns each permit with the condition that matches its packets.
     ///
     /// A machine routes the packets of its containers, so they arrive with a lower TTL than Linux's default.
     /// - Parameter hops: 1 for packets that the host forwards, whose TTL it has already decremented.
-    private func permits(hops: Int) -> [(condition: String, permit: ProvisioningPermit)] {
+    private func permits(hops: Int) -> [(condition: FilterText, permit: ProvisioningPermit)] {
         provisioning.sorted { $0.key < $1.key }.map { address, permit in
-            ("ip saddr \(address)" + (permit.coversContainers ? "" : " ip ttl \(64 - hops)"), permit)
+            let source: FilterText = "ip saddr \(word: address)"
+            return (permit.coversContainers ? source : "\(source) ip ttl \(64 - hops)", permit)
         }
     }
 
-    private func mirrors(hops: Int) -> [String] {
+    private func mirrors(hops: Int) -> [FilterText] {
         permits(hops: hops).flatMap { condition, permit in
             permit.servers.flatMap { server in
                 (server.addresses + addresses(of: server.host)).map { "\(condition) \(Self.accept($0, port: server.port))" }
@@ -119,7 +129,7 @@ struct NetworkRules: Sendable {
         return policy.addresses[host] ?? (IPv4Address(host) == nil ? [] : [host])
     }
 
-    private var internet: [String] {
+    private var internet: [FilterText] {
         policy.allowed.contains(.internet) ? ["goto internet"] : permits(hops: 1).map { "\($0.condition) goto internet" }
     }
 
@@ -131,7 +141,7 @@ struct NetworkRules: Sendable {
     }
 
     /// Connections end at once. The kernel limits its errors for UDP and ping to one a second.
-    private var refusal: String {
+    private var refusal: FilterText {
         """
         set refused {
             type ipv4_addr . inet_service; flags dynamic, timeout; timeout \(Self.memory)s; size 4096
@@ -147,8 +157,9 @@ struct NetworkRules: Sendable {
     }
 
     /// The port of DNS changes after the host's firewall and its connection tracking, so that these still see port 53.
-    private var redirections: String {
-        let (bridge, gateway, port) = (site.bridge, site.gateway, Self.namePort)
+    private var redirections: FilterText {
+        let bridge = site.bridge
+        let port = Self.namePort
         return """
             chain questions {
                 type filter hook input priority 300
@@ -162,7 +173,7 @@ struct NetworkRules: Sendable {
             }
             chain images {
                 type nat hook prerouting priority -110
-                iif \(bridge) ip daddr \(RegistryAddresses.redirected) meta l4proto tcp dnat ip to \(gateway):\(ImageOrder.publicFirst.port)
+                iif \(bridge) ip daddr \(word: RegistryAddresses.redirected.description) meta l4proto tcp dnat ip to \(gateway):\(ImageOrder.publicFirst.port)
             }
             """
     }

@@ -36,9 +36,12 @@ import Testing
         #expect(topology.steps.map(\.action) == expected.steps.map(\.action))
     }
 
-    @Test(arguments: [String.Encoding.utf16, .utf16LittleEndian, .utf16BigEndian, .utf32])
-    func `a file in a wide encoding is the same lab`(encoding: String.Encoding) throws {
-        try checkSame(try #require(Self.lab.data(using: encoding)))
+    @Test(arguments: [String.Encoding.utf16LittleEndian, .utf16BigEndian])
+    func `a file in UTF-16 needs a byte order mark`(encoding: String.Encoding) throws {
+        try checkSame(try #require(("\u{FEFF}" + Self.lab).data(using: encoding)))
+        let unmarked = try #require("name: t\n".data(using: encoding))
+        let error = #expect(throws: InvalidLabFile.self) { try read(unmarked) }
+        #expect(error?.description.contains("save it with the encoding UTF-8") == true)
     }
 
     @Test(

@@ -10,50 +10,40 @@ struct PatternTests {
         #expect(try Pattern(#"^(\w| )*ERROR"#).matches(String(repeating: "x", count: 1_000_000) + " ERROR"))
     }
 
-    @Test func `a repeated choice of characters matches all that a step may print`() throws {
+    @Test func `a repeated set matches all that a step may print`() throws {
         let text = "start" + String(repeating: "x", count: 32 << 20) + "done"
-        #expect(try Pattern.limited(to: .seconds(600)) { try Pattern(#"start(.|\n)*done"#).matches(text) })
+        #expect(try Pattern.limited(to: .seconds(600)) { try Pattern(#"start[\s\S]*done"#).matches(text) })
     }
 
-    @Test func `a group that becomes a set keeps its matches and values`() throws {
-        let groups = [
-            #"(.|\n)"#, #"(?:a|b)"#, #"(\w|-| )"#, #"([^a]|&)"#, #"(ab|c)"#, #"\(a|b\)"#, #"([a|b])"#, "[(a)*]",
-        ]
-        let texts = ["", "ab", "a-b c&", "b\r\nab\nb", "(a|b))b", "é\u{2028}b"]
-        for group in groups {
-            for rest in ["*", "+", "*?b", "+?b", "*b", "*+b", "+(b)"] {
-                let original = try #require(Expression(group + rest))
-                for text in texts {
-                    let expected = try original.values(in: text, limit: .max, until: .now + .seconds(600))
-                    #expect(try Pattern(group + rest).values(in: text) == expected, "\(group + rest) in \(text)")
-                }
-            }
-        }
+    @Test(arguments: [
+        (#"^\w+$"#, "été\r\nb\u{2028}c", ["été", "b", "c"]), (#"\d+"#, "a1b22", ["1", "22"]), ("a*", "bä", ["", "", ""]),
+        ("$", "a\r\nb", ["", ""]), (#"(?i)ÉTÉ"#, "été", ["été"]), (#"\x{e9}\p{L}"#, "ét", ["ét"]),
+        (#"(?<=id=)[[:xdigit:]]+"#, "id=3f", ["3f"]), (#"\Q1+1\E"#, "1+1", ["1+1"]), ("a.b", "a\nb", []),
+        (#"(x)?(b)"#, "b", ["b"]), (#"a\K"#, "aa", [""]), ("b", "a\0b", ["b"]),
+    ])
+    func `patterns know Unicode and all line ends`(pattern: String, text: String, values: [String]) throws {
+        #expect(try Pattern(pattern).values(in: text) == values)
+    }
+
+    @Test(arguments: [("a(b", "parenthesis"), ("[a", "]"), ("*a", "quantifier"), (#"\C"#, #"\C"#), (#"\u00e9"#, #"\u"#)])
+    func `an invalid pattern is rejected with the reason`(pattern: String, word: String) {
+        let error = #expect(throws: PatternError.self) { try Pattern(pattern) }
+        #expect(error?.reason.contains(word) == true)
     }
 
     @Test func `a search that needs too much memory is an error`() throws {
         let text = "start" + String(repeating: "x", count: 31_000_000) + "done"
         let error = #expect(throws: UndecidedPattern.self) {
-            try Pattern.limited(to: .seconds(600)) { try Pattern(#"start(.|\r\n)*done"#).matches(text) }
+            try Pattern.limited(to: .seconds(600)) { try Pattern(#"start(((.))|\r\n)*done"#).matches(text) }
         }
         #expect(error?.description.contains("too much memory") == true)
-    }
-
-    @Test func `a search that ICU gives up is an error, and a long one that ends is not`() throws {
-        let text = "a\r\nstart" + String(repeating: "x", count: 24 << 20)
-        try Pattern.limited(to: .seconds(600)) {
-            let error = #expect(throws: UndecidedPattern.self) { try Pattern(#"^start(((.)))*?$"#).matches(text) }
-            #expect(error?.description.contains("too many steps") == true)
-            let hasEnd = try Pattern("^start.*done").matches(text)
-            #expect(!hasEnd)
-        }
     }
 
     @Test func `a search that does not end is an error`() throws {
         let pattern = try Pattern(#"(\w+ ?)+ready"#)
         let error = #expect(throws: UndecidedPattern.self) {
             try Pattern.limited(to: .milliseconds(50)) {
-                try pattern.matches("the service web has converged on all three nodes of the swarm after a while!")
+                try pattern.matches("the service web has converged on all three nodes of the swarm after a while! ready")
             }
         }
         #expect(error?.description.contains("did not end in time") == true)
@@ -63,7 +53,7 @@ struct PatternTests {
         let pattern = try Pattern(#"(\w+ ?)+ready"#)
         let search = Task {
             try Pattern.limited(to: .seconds(3600)) {
-                try pattern.matches("the service web has converged on all three nodes of the swarm after a while!")
+                try pattern.matches("the service web has converged on all three nodes of the swarm after a while! ready")
             }
         }
         // Other tests may occupy all threads of tasks.

@@ -69,7 +69,7 @@ import Testing
         Mistake("  - {run: ls, on: host, until: 5}\n", "5:32", "until", "duration", "\"5\""),
         Mistake("  - {run: ls, on: host, until: 0s}\n", "5:32", "until", "more than 0"),
         Mistake(
-            "  - {run: ls, on: host, expect: {stdout: {pattern: \"a(b\"}}}\n", "5:52", "regular expression", "unclosed", "a(b"),
+            "  - {run: ls, on: host, expect: {stdout: {pattern: \"a(b\"}}}\n", "5:52", "regular expression", "parenthesis", "a(b"),
         Mistake("  - {run: ls, on: host, expect: {exit: bad}}\n", "5:40", "exit", "nonzero", "bad"),
         Mistake("  - {run: \"echo ${tokn}\", on: host}\n", "5:11", "${tokn}", "unknown", "$${tokn}"),
         Mistake("  - {run: \"ping ${machine.mater.ip}\", on: host}\n", "5:11", "mater", "\"master\"?"),

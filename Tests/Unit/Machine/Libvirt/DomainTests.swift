@@ -40,7 +40,7 @@ struct DomainTests {
         #expect(try domain.state().wasShutDownByGuest)
         try domain.start()
         try domain.destroy()
-        #expect(try domain.state().wasDestroyed)
+        #expect(try domain.state().state == .shutOff)
         #expect(try !domain.state().wasShutDownByGuest)
 
         try domain.undefine([.managedSave])
@@ -93,7 +93,7 @@ struct DomainTests {
         #expect(try !domain.hasManagedSave)
         try domain.managedSave()
         #expect(try domain.hasManagedSave)
-        #expect(try domain.state().wasSaved)
+        #expect(try domain.state().state == .shutOff)
         try domain.removeManagedSave()
         #expect(try !domain.hasManagedSave)
     }

@@ -89,7 +89,7 @@ private struct Handshake {
 
     @Test func `a joining node needs no certificate`() throws {
         let handshake = try Handshake(
-            client: SwarmTLS.joiningClient(roots: roots), server: server, serverName: SwarmTLS.authorityServerName)
+            client: SwarmTLS.joiningClient(roots: roots), server: server, serverName: RootAuthority.commonName)
         #expect(handshake.established, "\(String(describing: handshake.failure))")
         #expect(handshake.peer == nil)
         let fetching = try Handshake(client: SwarmTLS.unverifiedClient(), server: server)
@@ -119,7 +119,7 @@ private struct Handshake {
 
     @Test func `a worker cannot impersonate a manager`() throws {
         let worker = try SwarmTLS.server(swarm.node(.worker), roots: roots)
-        for name in [SwarmTLS.managerServerName, SwarmTLS.authorityServerName] {
+        for name in [SwarmTLS.managerServerName, RootAuthority.commonName] {
             let handshake = try Handshake(
                 client: SwarmTLS.client(swarm.node(.worker, id: "n"), roots: roots), server: worker, serverName: name)
             #expect(!handshake.established)

@@ -71,7 +71,9 @@ let package = Package(
         // The functions of libvirt and of its libxml2. The libraries are loaded when the first one is called.
         .target(
             name: "CLibvirt", path: "Sources/Machine/CLibvirt",
-            cSettings: [.unsafeFlags(["-isystem", "/usr/include/libxml2"]), .treatAllWarnings(as: .error, .when(configuration: .debug))]),
+            cSettings: [
+                .unsafeFlags(["-isystem", "/usr/include/libxml2"]), .treatAllWarnings(as: .error, .when(configuration: .debug)),
+            ]),
 
         // MARK: lab — clusters and scenarios from YAML
 

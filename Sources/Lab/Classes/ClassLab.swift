@@ -13,8 +13,7 @@ public struct ClassLab: Sendable {
     public init(_ lab: Workspace, lesson: Topology? = nil) {
         var lab = Workspace(
             topology: lesson ?? lab.topology, settings: lab.settings.isolated, file: lab.file, source: lab.source,
-            fleet: StudentFleet(fleet: lab.fleet), store: lab.store, events: lab.events)
-        lab.usesLogins = false
+            fleet: ComposedFleet.forStudent(lab.fleet), store: lab.store, usesLogins: false, events: lab.events)
         workstation = lab.topology.usesHostShell ? StudentWorkstation(lab) : nil
         lab.workstation = workstation
         self.lab = lab
@@ -29,13 +28,13 @@ public struct ClassLab: Sendable {
         return sizes.reduce(0) { sum, size in
             // Containers only use what their programs need. New virtual machines share half of their memory with their template, but after a
             // return to an earlier exercise they have most of it for themselves.
-            sum + (topology.isLight ? 250 : size * 4 / 5)
+            sum + (topology.capabilities.hasOwnKernel ? size * 4 / 5 : 250)
         }
     }
 
     /// True if the lab can be used as it is, whatever its student has done to the machines.
     public func isUp() async throws -> Bool {
-        guard try lab.store.load(lab.name)?.isComplete ?? false, try await hasAllMachines() else { return false }
+        guard try lab.store.load(lab.name)?.phase == .up, try await hasAllMachines() else { return false }
         // After a restart of this computer, all are off.
         return try await lab.machines().contains { $0.state == .running }
     }
@@ -57,17 +56,17 @@ public struct ClassLab: Sendable {
         let finished = min(known?.position.step ?? finishedSteps, lab.topology.steps.count)
         let isIntact = try await hasAllMachines()
         guard finished > 0, lab.topology.isLesson, known == nil || !isIntact else {
-            var options = LabUp.Options()
-            options.acceptsFormerMachines = true
-            _ = try await LabStart(lab, options: options).run()
+            var options = BuildOptions()
+            options.acceptsOutdatedMachines = true
+            try await LabBuilder(lab, options: options).reach(.start)
             // A later start does not repeat steps of another host.
             try lab.store.save(known ?? LessonProgress(), of: lab.name)
             return
         }
         // An interrupted attempt has done some of the steps.
-        if wasThere { try await LabHistory(lab, for: .lesson).recreateMachines() } else { _ = try await LabStart(lab).run() }
+        let arrival = try await LabBuilder(lab).reach(.step(finished), from: wasThere ? .newMachines : .current)
         var progress = known ?? LessonProgress()
-        progress.position = try await StepRepetition(lab: lab, until: finished).run(from: .start, until: finished)
+        progress.position = arrival.progress
         try lab.store.save(progress, of: lab.name)
     }
 
@@ -93,7 +92,7 @@ public struct ClassLab: Sendable {
         for lab in labs.labs() { try await takeDown(lab.name, fleet: fleet, store: labs, fillsCache: !wasUsed) }
         if wasUsed {
             let entries = ParkingLot(store: store).entries.map(\.id)
-            try await fleet.parking?.evict { entries.contains($0.id) }
+            try await fleet.snapshots.parking?.evict { entries.contains($0.id) }
         }
         store.removeIfUnused()
     }

@@ -158,7 +158,7 @@ public struct ClassPlans: Sendable {
     public func load(_ name: String) throws -> ClassPlan? {
         guard Names.isLab(name), FileManager.default.fileExists(atPath: file(name).path) else { return nil }
         do { return try JSONDecoder().decode(ClassPlan.self, from: Data(contentsOf: file(name))) } catch {
-            throw LabError("cannot read \(file(name).path): \(error)")
+            throw LabError("cannot read \(file(name).path)", cause: error)
         }
     }
 

@@ -22,7 +22,8 @@ public struct HostCapacity: Sendable, Equatable {
         self.host = host
         let machines = max(1, lab.machines.count)
         let memory = ClassLab.memory(of: lab)
-        let perProcessor = (lab.isLight ? Need.labsPerProcessor : Need.virtualLabsPerProcessor) * 3 / Double(machines)
+        let perProcessor =
+            (lab.capabilities.hasOwnKernel ? Need.virtualLabsPerProcessor : Need.labsPerProcessor) * 3 / Double(machines)
         let byMemory = (report.freeMemory - Need.reserve) / max(1, memory)
         let byProcessors = Int(Double(report.processors) * perProcessor)
         students = max(0, min(byMemory, byProcessors - present))

@@ -44,7 +44,7 @@ struct ComposeFile {
             while let node = try parser.nextRoot() { documents.append(node) }
             return documents.filter { $0.scalar?.string != "" }
         } catch {
-            guard let (line, cause) = overlookedMistake(in: text) else { throw LabError("\(url.path) is not YAML: \(error)") }
+            guard let (line, cause) = overlookedMistake(in: text) else { throw LabError("\(url.path) is not YAML", cause: error) }
             throw LabError("\(url.path):\(line): \(cause)")
         }
     }
@@ -102,7 +102,7 @@ struct ComposeFile {
             if Bool(text.lowercased()) != nil || Double(text) != nil || text.hasPrefix("0o") { return .literal(text) }
         }
         do { return .text(try variables.replaced(in: text)) } catch {
-            throw LabError("\(url.path):\(scalar.mark?.line ?? 1): \(error)")
+            throw LabError("\(url.path):\(scalar.mark?.line ?? 1)", cause: error)
         }
     }
 }

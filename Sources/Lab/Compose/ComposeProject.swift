@@ -53,7 +53,7 @@ struct ComposeProject {
         root = try load(files, in: folder, variables, depth: 0)
         guard root["services"] != nil else { throw LabError("\(files[0].path) is no Compose file: it has no \"services\"") }
         do { try ComposeConsistency(root: root, disabled: disabled).check() } catch {
-            throw LabError("\(files[0].path): \(error)")
+            throw LabError("\(files[0].path)", cause: error)
         }
     }
 
@@ -87,7 +87,7 @@ struct ComposeProject {
         guard depth > 0 || all["services"] != nil else { return all }
         if depth == 0 { ownSettings = all["x-swarmlab"] }
         do { all = all == .null ? all : try ComposeSchema.project.checked(all) } catch {
-            throw LabError("\(files[0].path): \(error)")
+            throw LabError("\(files[0].path)", cause: error)
         }
         if case .mapping(var services) = all["services"] {
             for (name, service) in services {
@@ -209,7 +209,7 @@ struct ComposeProject {
                 do {
                     values.merge(try EnvironmentFile.read(file, outer: known, isRaw: entry["format"]?.string == "raw")) { $1 }
                 } catch {
-                    throw LabError("cannot read the \(source) of service \"\(name)\": \(error)")
+                    throw LabError("cannot read the \(source) of service \"\(name)\"", cause: error)
                 }
             }
             service[source] = nil

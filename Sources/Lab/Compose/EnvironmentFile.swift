@@ -27,7 +27,7 @@ package enum EnvironmentFile {
                     values[name] = String(rest.prefix { $0 != "\n" })
                 } else {
                     do { values[name] = try readValue(&rest, &variables) } catch {
-                        throw LabError("\(file.path): \(name): \(error)")
+                        throw LabError("\(file.path): \(name)", cause: error)
                     }
                 }
                 variables.values[name] = outer[name] ?? values[name]

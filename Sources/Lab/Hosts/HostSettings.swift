@@ -25,7 +25,7 @@ public struct HostSettings: Sendable {
             let value = (settings as? [String: Any])?["hosts"]
             names = (value as? [Any])?.map { "\($0)" } ?? (value as? String).map { [$0] } ?? []
         } catch {
-            throw LabError("cannot read \(file.path): \(error)")
+            throw LabError("cannot read \(file.path)", cause: error)
         }
         return try names.map { name in
             guard let host = RemoteHost(name) else {

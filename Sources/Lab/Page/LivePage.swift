@@ -207,7 +207,7 @@ actor LivePage {
                 secondTerminals: shells.map(\.name).filter { $0.contains("/") }))
     }
 
-    private func show(_ live: LiveLab) async {
+    private func show(_ live: SwarmState) async {
         var names: [String: String] = [:]
         var machines: [String: PageEntries.Machine] = [:]
         for (order, machine) in live.machines.enumerated() {
@@ -218,7 +218,7 @@ actor LivePage {
         for service in live.services { services["service/\(service.id)"] = .init(service) }
         var tasks: [String: PageEntries.Task] = [:]
         for task in live.tasks { tasks["task/\(task.id)"] = .init(task, machine: task.nodeID.flatMap { names[$0] }) }
-        await state.set("swarm", live.swarm.rawValue)
+        await state.set("swarm", live.status.rawValue)
         await state.replace("machine/", with: machines)
         await state.replace("service/", with: services)
         await state.replace("task/", with: tasks)

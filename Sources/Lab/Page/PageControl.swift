@@ -55,9 +55,10 @@ actor PageControl {
             status.stalled = Set(faults.filter { $0.verb == .stall }.flatMap(\.machines)).sorted()
             status.hasFaults = faults.contains { $0.verb == .cut || $0.hold != nil }
         } catch { status.error = "\(error)" }
-        let names = lab.topology.isExam ? [] : (try? LabCheckpoints(lab).all().map(\.name)) ?? []
+        let checkpoints = lab.topology.isExam ? [] : (try? SnapshotManager(lab).checkpoints()) ?? []
         // A lesson on light machines has one for each exercise, which only its undo should use.
-        status.checkpoints = names.filter { !(lab.topology.isLight && lab.topology.isLesson && Names.isStepCheckpoint($0)) }
+        let hidesSteps = lab.topology.isLesson && !lab.capabilities.savesMemory
+        status.checkpoints = checkpoints.filter { !hidesSteps || $0.kind != .step }.map(\.name)
         await publish(status)
     }
 
@@ -90,14 +91,14 @@ actor PageControl {
         case .checkpoint(let name):
             let lock = try lab.store.lock(lab.name)
             defer { lock.release() }
-            guard try LabCheckpoints(lab).all().count < maxCheckpoints else {
+            guard try SnapshotManager(lab).checkpoints().count < maxCheckpoints else {
                 throw LabError("this lab has \(maxCheckpoints) checkpoints already, and its host has room for no more")
             }
-            try await LabCheckpoints(lab).create(name)
+            try await SnapshotManager(lab).create(name)
         case .rewind(let name):
             let lock = try lab.store.lock(lab.name)
             defer { lock.release() }
-            _ = try await LabCheckpoints(lab).rewind(to: name)
+            _ = try await SnapshotManager(lab).rewind(to: name)
         }
     }
 
@@ -107,12 +108,12 @@ actor PageControl {
     }
 
     private func setAvailability(_ availability: String, of name: String) async throws {
-        let snapshot = try await LabSnapshot.capture(lab)
-        guard let node = snapshot.machines.first(where: { $0.name == name })?.node else {
+        let observed = try await SwarmState.captureNodes(lab)
+        guard let node = observed.machines.first(where: { $0.name == name })?.node else {
             throw LabError("\"\(name)\" is not a node of the swarm, or no manager answers")
         }
-        for manager in snapshot.machines where manager.node?.isReachableManager ?? false {
-            guard let swarm = try? await lab.fleet.swarm(of: manager.name) else { continue }
+        for manager in observed.machines where manager.node?.isReachableManager ?? false {
+            guard let swarm = try? await lab.fleet.engines.swarm(of: manager.name) else { continue }
             return try await swarm.updateNode(node.id) { $0.availability = availability }
         }
         throw LabError("no manager answers")

@@ -44,7 +44,7 @@ struct PageEditor: Sendable {
         let words =
             (lab.topology.usesRoot ? ["sudo", "-H"] : []) + ["sh", "-c", script, String(request.path.trimmingPrefix("~/"))]
         let result = try await OutputLimit(bytes: 2 * Self.maxSize).run({ _, _ in }) {
-            try await lab.fleet.run(
+            try await lab.fleet.shells.run(
                 ShellWord.quote(all: words), on: request.machine, input: request.text.map { Data($0.utf8) },
                 timeout: .seconds(30), output: $0)
         }

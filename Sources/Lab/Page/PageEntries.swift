@@ -32,7 +32,7 @@ enum PageEntries {
         /// True for a manager of a swarm that the page does not show.
         var hasOwnSwarm: Bool
 
-        init(_ live: LiveLab.Machine, order: Int) {
+        init(_ live: SwarmState.Machine, order: Int) {
             name = live.name
             self.order = order
             role = live.role.rawValue

@@ -36,7 +36,7 @@ actor PortMonitor {
 
     init(_ lab: Workspace, publishingTo state: PageState) { (self.lab, self.state) = (lab, state) }
 
-    func update(_ live: LiveLab) {
+    func update(_ live: SwarmState) {
         (tasks, lastChange) = (live.tasks, .now)
         addresses = live.machines.reduce(into: [:]) { $0[$1.name] = $1.machine?.state == .running ? $1.machine?.address : nil }
         let nodes = live.machines.filter { $0.node != nil && addresses[$0.name] != nil }

@@ -155,9 +155,9 @@ package struct SurvivalRun: Sendable {
         guard let before, let after else { return 1 }
         let machines = topology.machines.count
         // An update that starts first runs twice as many tasks.
-        let memory = max(2 * (before.freeMemory - after.freeMemory), machines * (topology.isLight ? 250 : 1024))
+        let memory = max(2 * (before.freeMemory - after.freeMemory), machines * (topology.capabilities.hasOwnKernel ? 1024 : 250))
         // A swarm mostly waits for timeouts and health checks.
-        let machinesPerProcessor = isEmulated ? 1 : topology.isLight ? 5 : 3
+        let machinesPerProcessor = isEmulated ? 1 : topology.capabilities.hasOwnKernel ? 3 : 5
         // The stack and its clients need as much on a single machine as on two.
         let byProcessors =
             after.processors * machinesPerProcessor / max(machines, services / 2, isEmulated ? 1 : 3)

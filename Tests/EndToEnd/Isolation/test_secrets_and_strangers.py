@@ -1,6 +1,7 @@
 """Reports show no secrets, and strangers get nothing of the host without the user's consent."""
 
 import os
+import shlex
 import signal
 import subprocess
 import sys
@@ -102,9 +103,10 @@ def test_a_strangers_lesson_asks_once_for_each_content() -> None:
     assert f"read and change {Path('../private').resolve()}" in output
     assert "--trust" in output
     assert sh("machine ls -q") == ""
-    # This run has to bring the lab up before it is interrupted.
-    in_terminal = learn.replace("</dev/null", "").replace("INT 10", "INT 45")
-    assert "--trust" not in sh(f"echo y | script --quiet --command '{in_terminal}' /dev/null")
+    # `timeout` passes the interruption on as soon as the lesson's command has run.
+    in_terminal = "sh -c 'echo $$ >pid; exec " + learn.removesuffix(" </dev/null || :").replace("INT 10", "INT 300") + "'"
+    interrupt = "timeout 300 sh -c 'until [ -e has-run ]; do sleep 0.2; done'; kill -INT $(cat pid)"
+    assert "--trust" not in sh(f"({interrupt}) & echo y | script --quiet --command {shlex.quote(in_terminal)} /dev/null || :; wait")
     assert Path("has-run").exists()
     assert "does not come with Swarmlab" not in sh(learn)
     Path("first-steps.yaml").write_text(STRANGER.replace("has-run", "other"))

@@ -7,7 +7,7 @@ import Processes
 import Synchronization
 
 /// Machines in memory. Closures replace the commands on machines, and delay their creation; host commands run in bash unless replaced, too.
-package final class FakeFleet: Fleet, Sendable {
+package final class FakeFleet: FleetDriver, Sendable {
     package typealias Answer = @Sendable (String) async throws -> CommandResult
 
     package struct State {
@@ -22,6 +22,9 @@ package final class FakeFleet: Fleet, Sendable {
         package var failingRemoves: [String: Int] = [:]
         /// Saved machines, by checkpoint and name.
         package var checkpoints: [String: [String: FleetMachine]] = [:]
+        /// The commands that have succeeded on each machine. They rewind with it, like its disk.
+        package var journals: [String: [String]] = [:]
+        fileprivate var savedJournals: [String: [String: [String]]] = [:]
         /// Calls that fail: `checkpoint`, `rewind`, `suspend`, `resume`, `removeCheckpoint`, `logins`.
         package var failing: Set<String> = []
         /// Machines with another version of swarmd than the host.
@@ -203,6 +206,7 @@ package final class FakeFleet: Fleet, Sendable {
                 throw FakeError("\(name) is busy")
             }
             $0.incomplete.remove(name)
+            $0.journals[name] = nil
             guard $0.machines.removeValue(forKey: name) != nil else { return }
             for checkpoint in $0.checkpoints.keys { $0.checkpoints[checkpoint]?[name] = nil }
             $0.checkpoints = $0.checkpoints.filter { !$0.value.isEmpty }
@@ -243,7 +247,10 @@ package final class FakeFleet: Fleet, Sendable {
             guard let machine = state.withLock({ $0.machines[name] }), !machine.isSuspended else {
                 throw FakeError("Host is suspended")
             }
-            state.withLock { $0.checkpoints[checkpoint, default: [:]][name] = machine }
+            state.withLock {
+                $0.checkpoints[checkpoint, default: [:]][name] = machine
+                $0.savedJournals[checkpoint, default: [:]][name] = $0.journals[name, default: []]
+            }
             // Fails after the first machine.
             try failIfAsked("checkpoint")
         }
@@ -261,6 +268,7 @@ package final class FakeFleet: Fleet, Sendable {
                     throw FakeError("\(name) has no checkpoint \(checkpoint)")
                 }
                 $0.machines[name] = machine
+                $0.journals[name] = $0.savedJournals[checkpoint]?[name]
             }
             guard $0.unresponsive.isSubset(of: unresponsive) else { throw FakeError("an engine does not answer") }
         }
@@ -295,6 +303,7 @@ package final class FakeFleet: Fleet, Sendable {
         let typed = String(command.trimmingPrefix("\(HostSession.strictness); "))
         record("\(name)$ \(typed)")
         let result = try await onMachine(name, typed)
+        if result.succeeded { state.withLock { $0.journals[name, default: []].append(typed) } }
         output(.standardOutput, result.standardOutput)
         output(.standardError, result.standardError)
         return result

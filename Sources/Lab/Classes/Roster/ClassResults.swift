@@ -27,8 +27,7 @@ public enum ClassResults {
     private static func cells(_ seat: ClassStatus.Seat, _ now: Date) -> [String] {
         let effort = seat.effort ?? .init()
         let minutes = effort.began.map { Int(((effort.finished ?? now).timeIntervalSince($0) / 60).rounded()) } ?? 0
-        // Hosts with a former release do not count.
-        let done = seat.done ?? (effort.finished != nil ? seat.exercises : seat.exercise.map { $0 - 1 } ?? seat.exercises)
+        let done = seat.done ?? 0
         let counts = [done, seat.exercises, minutes, seat.shown?.count ?? 0, effort.hints, effort.undos, effort.wrongAnswers]
         return counts.map(String.init) + [text(seat.missing ?? "")]
     }

@@ -12,7 +12,7 @@ extension ClassStore {
     public func instances() throws -> Set<String> {
         guard let data = try? Data(contentsOf: instancesFile) else { return [] }
         do { return try JSONDecoder().decode(Set<String>.self, from: data) } catch {
-            throw LabError("cannot read \(instancesFile.path): \(error)")
+            throw LabError("cannot read \(instancesFile.path)", cause: error)
         }
     }
 

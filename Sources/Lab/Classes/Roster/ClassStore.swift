@@ -38,7 +38,7 @@ public struct ClassStore: Sendable {
         let decoder = JSONDecoder()
         decoder.dateDecodingStrategy = .iso8601
         do { return try decoder.decode(type, from: Data(contentsOf: file)) } catch {
-            throw LabError("cannot read \(file.path): \(error)")
+            throw LabError("cannot read \(file.path)", cause: error)
         }
     }
 

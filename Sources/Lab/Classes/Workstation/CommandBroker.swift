@@ -89,7 +89,7 @@ struct CommandBroker: Sendable {
             variables["DOCKER_HOST"] = request.dockerHost?.wholeMatch(of: #/tcp:\/\/[0-9.]+:[0-9]+/#).map { String($0.0) }
             let program = command.program == .lab ? ShippedFiles.program.path : "docker-machine"
             let showsProgress = ["create", "upgrade"].contains(command.arguments[0])
-            let result = try await lab.fleet.runOnHost(
+            let result = try await lab.fleet.shells.runOnHost(
                 ShellWord.quote(all: ["exec", program] + command.arguments), directory: URL(filePath: "/"),
                 environment: lab.environment.adding(variables),
                 input: Data(), timeout: .seconds(1200), output: { if showsProgress { output($0, $1) } })

@@ -35,7 +35,7 @@ public actor StudentWorkstation: Workstation {
             Self.session, changesSession ? "" : "copy", isStrict ? HostSession.strictness : "", command, HostSession.wrapper,
         ]
         let script = ShellScript(PackageResources.workstation_step_sh).text(with: arguments)
-        return try await lab.fleet.run(script, on: name, input: input, timeout: timeout, output: output)
+        return try await lab.fleet.shells.run(script, on: name, input: input, timeout: timeout, output: output)
     }
 
     /// Returns the command that opens the student's shell.
@@ -66,14 +66,14 @@ public actor StudentWorkstation: Workstation {
     }
 
     private func bringUp() async throws {
-        let present = try await lab.fleet.machines()
+        let present = try await lab.fleet.lifecycle.machines()
         let machine = present.first { $0.name == name }
         if let machine, machine.state == .running, machine.id ?? name == prepared { return }
         disconnect()
         if machine?.state == nil {
             try await create(in: present.lazy.compactMap(\.network).first)
         } else if machine?.state != .running {
-            try await lab.fleet.start(name)
+            try await lab.fleet.power.start(name)
         }
         let files = try ["ca", "cert", "key"].map {
             try Data(
@@ -84,27 +84,24 @@ public actor StudentWorkstation: Workstation {
         let contents = (files + [Data(PackageResources.workstation_py), Data(start.utf8)]).map { $0.base64EncodedString() }
         let script = ShellScript(PackageResources.workstation_setup_sh).text(
             with: [CommandBroker.store, Self.startUpFile] + contents + lab.topology.machines.map(\.name))
-        let result = try await lab.fleet.run("bash -s", on: name, input: Data(script.utf8), timeout: .seconds(120)) { _, _ in }
+        let result = try await lab.fleet.shells.run("bash -s", on: name, input: Data(script.utf8), timeout: .seconds(120)) {
+            _, _ in
+        }
         guard result.succeeded else { throw LabError("cannot prepare the student's own shell: \(result.errorText.quoted())") }
         try await PeerLogins(lab).update()
         let commands = CommandBroker(lab: lab, workstation: name) { [weak self] in await self?.language ?? "en" }
         broker = Task { try await Self.serve(commands) }
-        prepared = try await lab.fleet.machines().first { $0.name == name }?.id ?? name
+        prepared = try await lab.fleet.lifecycle.machines().first { $0.name == name }?.id ?? name
     }
 
     private func create(in network: String?) async throws {
-        var state = try lab.store.loadUp(lab.name)
-        // The lab's checkpoints include the machine, and `lab down` removes it.
-        if !state.machines.contains(name) {
-            state.machines.append(name)
-            try lab.store.save(state)
-        }
+        try lab.adopt(machine: name)
         var machine = TopologyMachine(name: name, role: .none)
         machine.request.memoryMiB = Self.memory
         var request = lab.request(for: machine)
         request.network = request.network ?? network
-        try await lab.fleet.remove(name)
-        try await lab.fleet.create(request) { _ in }
+        try await lab.fleet.lifecycle.remove(name)
+        try await lab.fleet.lifecycle.create(request) { _ in }
     }
 
     /// In MiB.
@@ -133,7 +130,7 @@ public actor StudentWorkstation: Workstation {
 extension Workspace {
     /// Returns an `ssh` command for a student, who may be a stranger.
     public func studentSSH(to machine: String, options: [String] = [], command: String? = nil) async throws -> Processes.Command {
-        let lines = try await fleet.sshConfiguration(of: machine).split(separator: "\n").dropFirst()
+        let lines = try await fleet.shells.sshConfiguration(of: machine).split(separator: "\n").dropFirst()
         // The escape character of ssh could open connections from this computer.
         let settings =
             ["EscapeChar none", "ServerAliveInterval 15", "ControlPath none"]

@@ -130,13 +130,12 @@ struct LabOptions: ParsableArguments {
         }
         let fleet = try await fleet()
         let settings = try await LabSettings.resolve(flags, for: found, storedIn: state ?? original, on: fleet, events: events)
-        var workspace = try Workspace(found, settings: settings, fleet: fleet, store: store, events: events)
-        workspace.isFresh = flags.isFresh
+        var workspace = try Workspace(
+            found, settings: settings, fleet: fleet, store: store, isFresh: flags.isFresh, events: events)
+        if let run = enclosingRun(of: name) { workspace = workspace.within(run.scope) }
         // The process that ends them may have been killed. A failure must not keep a command from repairing or removing the lab.
         try? await FaultList(workspace).endOverdueHolds()
         try await verifyNetwork(of: workspace, for: purpose, flags: flags)
-        // If the run is killed, the next one has to remove the lab.
-        if enclosingRun(of: name) != nil { workspace.isTemporary = try store.loadUp(name).isTemporary }
         return workspace
     }
 

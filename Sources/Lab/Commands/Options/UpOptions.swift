@@ -95,7 +95,7 @@ struct UpOptions: ParsableArguments {
         return flags
     }
 
-    var lab: LabUp.Options {
-        LabUp.Options(parallel: parallel, keepsOnFailure: keepOnFailure, timeout: swarmTimeout?.duration ?? .seconds(600))
+    var lab: BuildOptions {
+        BuildOptions(parallel: parallel, keepsOnFailure: keepOnFailure, timeout: swarmTimeout?.duration ?? .seconds(600))
     }
 }

@@ -11,6 +11,6 @@ struct Advise: AsyncParsableCommand {
     @OptionGroup var options: LabOptions
 
     func run() async throws {
-        Terminal.print(try await options.fleet().shouldBeLight() ? "light" : "virtual")
+        Terminal.print(try await options.fleet().host.shouldBeLight() ? "light" : "virtual")
     }
 }

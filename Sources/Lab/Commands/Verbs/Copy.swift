@@ -41,7 +41,7 @@ struct Copy: LabVerb {
             throw LabError("lab \"\(workspace.name)\" has no machine \(unknown.quoted()), only \(known)")
         }
         _ = try await Exec.select(machines.joined(separator: ","), workspace)
-        let result = try await workspace.fleet.runOnHost(
+        let result = try await workspace.fleet.shells.runOnHost(
             ShellWord.quote(all: ["docker-machine", "scp", "--recursive", "--"] + places), directory: .currentDirectory(),
             environment: workspace.environment, input: nil, timeout: .seconds(86400)
         ) { _, _ in }

@@ -39,12 +39,12 @@ struct CreateCheckpoint: ReportingVerb {
             throw ValidationError("\"\(name)\" is a lab; name the checkpoint, too: lab checkpoint \(name) <name>")
         }
         return try await options.withLockedLab(lab) { workspace in
-            guard !withMemory || !workspace.topology.isLight else {
+            guard !withMemory || workspace.capabilities.savesMemory else {
                 throw LabError(
                     "the memory of light machines cannot be saved: leave --with-memory out, or create the lab without --light")
             }
             let start = Instant.now
-            let checkpoint = try await LabCheckpoints(workspace).create(name, replaces: replace, whenIdle: whenIdle)
+            let checkpoint = try await SnapshotManager(workspace).create(name, replaces: replace, whenIdle: whenIdle)
             let count = checkpoint.machines.count
             return "Created checkpoint \"\(name)\" of lab \"\(workspace.name)\": \(count) machine\(count == 1 ? "" : "s") "
                 + "(\(start.elapsed.brief))"

@@ -28,9 +28,9 @@ struct Env: LabVerb {
         guard !forTests else { return try Terminal.print(json: await workspace.testEnvironment().changes) }
         let name = try await machine(workspace)
         try workspace.checkAwake(try await workspace.machines().filter { $0.name == name })
-        let values = try await workspace.fleet.environment(of: name)
+        let values = try await workspace.fleet.engines.environment(of: name)
         let exceptions = Self.proxyExceptions(
-            for: await workspace.fleet.directAddresses(), in: ProcessInfo.processInfo.environment)
+            for: await workspace.fleet.host.directAddresses(), in: ProcessInfo.processInfo.environment)
         guard output.format == .text else { return try Terminal.print(json: values.merging(exceptions.map { ($0, $1) }) { $1 }) }
         // The order and the quotes of docker-machine.
         for key in ["DOCKER_TLS_VERIFY", "DOCKER_HOST", "DOCKER_CERT_PATH", "DOCKER_MACHINE_NAME"] {
@@ -45,9 +45,9 @@ struct Env: LabVerb {
     private func machine(_ workspace: Workspace) async throws -> String {
         if let on { return try MachineSelection(on).machines(of: workspace.topology)[0] }
         if let manager = workspace.topology.managers.first { return manager.name }
-        let snapshot = try await LabSnapshot.capture(workspace)
-        if let manager = snapshot.machines.first(where: { $0.node?.role == .manager })
-            ?? snapshot.machines.first(where: { $0.machine != nil })
+        let observed = try await SwarmState.captureNodes(workspace)
+        if let manager = observed.machines.first(where: { $0.node?.role == .manager })
+            ?? observed.machines.first(where: { $0.machine != nil })
         {
             return manager.name
         }

@@ -26,8 +26,8 @@ struct Graph: LabVerb {
         let found = try options.find(lab, for: .looking)
         let isUp = try options.store.load(found.topology.name) != nil
         // Without a running lab, no connection to libvirt is needed.
-        let snapshot = isUp ? try await LabSnapshot.capture(options.workspace(lab, for: .looking)) : LabSnapshot(found.topology)
-        let text = format == .svg ? SVGGraph(snapshot).document : MermaidGraph(snapshot).document
+        let observed = isUp ? try await SwarmState.capture(options.workspace(lab, for: .looking)) : SwarmState(found.topology)
+        let text = format == .svg ? SVGGraph(observed).document : MermaidGraph(observed).document
         guard let output else { return Terminal.write(text, to: .output) }
         try Data(text.utf8).write(to: URL(filePath: output), options: .atomic)
     }

@@ -165,8 +165,8 @@ struct Learn: LabVerb {
             if let changes = try await MachineChanges(workspace).description() { events(.note(changes)) }
         } else {
             var settings = up.lab
-            settings.acceptsFormerMachines = true
-            _ = try await LabStart(workspace, options: settings).run()
+            settings.acceptsOutdatedMachines = true
+            try await LabBuilder(workspace, options: settings).reach(.start)
         }
         if let seed = workspace.topology.seed { events(.note("The seed is \(seed): --seed \(seed) gives the same swarm again")) }
         return workspace
@@ -198,7 +198,7 @@ struct Learn: LabVerb {
             // A learner who continues alone has chosen the machines before.
             topology.isLight = state?.settings.isLight == true && !browser.isLocal
             try LightMachineGuard.check(topology, for: people)
-            if state == nil, isWanted != false, try await options.fleet().shouldBeLight() || isWanted == true {
+            if state == nil, isWanted != false, try await options.fleet().host.shouldBeLight() || isWanted == true {
                 note(
                     "The lesson gets virtual machines. Light ones are faster, but \(people) can become root of this computer there: only --light chooses them"
                 )
@@ -206,7 +206,7 @@ struct Learn: LabVerb {
             return false
         }
         guard !up.isLight, isWanted == nil, state == nil, !topology.needsVirtualMachines else { return up.isLight }
-        guard try await options.fleet().shouldBeLight() else { return false }
+        guard try await options.fleet().host.shouldBeLight() else { return false }
         note(
             "This computer would have to emulate virtual machines, so the lesson uses containers (MACHINE_LIGHT=0 prevents that)")
         return true

@@ -43,7 +43,7 @@ struct List: LabVerb {
         defer { problems.sorted().forEach { Terminal.printError($0) } }
         for store in options.visibleStores {
             let labs = LabStore(root: store.root).labs()
-            let present = labs.isEmpty ? [] : try await options.fleet(of: store).machines()
+            let present = labs.isEmpty ? [] : try await options.fleet(of: store).lifecycle.machines()
             problems.formUnion(labs.flatMap { present.filter($0.has) }.compactMap(\.problem))
             rows += labs.map { Self.row($0, present.filter($0.has), instance: store.instanceName) }
         }
@@ -73,7 +73,7 @@ struct List: LabVerb {
         }
         // For example after the computer was restarted.
         if !machines.isEmpty, !machines.contains(where: { $0.state == .running }) { return "stopped" }
-        return lab.isComplete ? "up" : "incomplete"
+        return lab.phase == .up ? "up" : "incomplete"
     }
 }
 

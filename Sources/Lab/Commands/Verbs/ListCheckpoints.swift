@@ -29,9 +29,9 @@ struct ListCheckpoints: LabVerb {
         // Cleans up after interrupted commands, unless another command is running.
         if let lock = try? options.lock(workspace.name) {
             defer { lock.release() }
-            try await LabCheckpoints(workspace).removeIncomplete()
+            try await SnapshotManager(workspace).removeIncomplete()
         }
-        let checkpoints = try LabCheckpoints(workspace).all()
+        let checkpoints = try SnapshotManager(workspace).checkpoints()
         switch format {
         case .table: Terminal.print(Terminal.table(CheckpointRow.headings + checkpoints.map { CheckpointRow($0).cells }))
         case .json:
@@ -44,7 +44,7 @@ struct ListCheckpoints: LabVerb {
 
     private func removeAll() async throws {
         try await options.withLockedLab(lab) { workspace in
-            let checkpoints = LabCheckpoints(workspace)
+            let checkpoints = SnapshotManager(workspace)
             // Check all names first, so that a misspelled one removes nothing.
             for name in remove { _ = try checkpoints.find(name) }
             for name in Set(remove) { try await checkpoints.remove(name) }
@@ -65,7 +65,7 @@ struct CheckpointRow: Encodable {
 
     static let headings = [["NAME", "AGE", "MACHINES", "STEP"]]
 
-    init(_ checkpoint: Checkpoint) {
+    init(_ checkpoint: Snapshot) {
         name = checkpoint.name
         created = checkpoint.created
         machines = checkpoint.machines.map(\.name)

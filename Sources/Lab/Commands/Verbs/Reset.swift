@@ -6,7 +6,7 @@ import MachineHost
 struct Reset: ReportingVerb {
     struct Result: Report {
         let lab: String
-        let method: LabHistory.Method
+        let method: Arrival.Method
         let seconds: Double
     }
 
@@ -32,7 +32,7 @@ struct Reset: ReportingVerb {
         }
         let start = Instant.now
         return try await options.withLockedLab(name, flags: nil) { workspace, progress in
-            let method = try await LabReset(workspace, within: run).run().method
+            let method = try await LabBuilder(workspace, within: run).resetForTest().method
             let time = start.elapsed
             progress.finish()
             Terminal.print("Lab \"\(name)\" is reset (\(time.brief))")

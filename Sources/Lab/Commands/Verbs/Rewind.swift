@@ -25,7 +25,7 @@ struct Rewind: ReportingVerb {
     func perform() async throws -> LabReport {
         let (lab, name) = try LabOptions.splitCheckpoint(names, command: "rewind")
         return try await options.withLockedLab(lab) { workspace in
-            let result = try await LabCheckpoints(workspace, timeout: recovery.timeout).rewind(to: name)
+            let result = try await SnapshotManager(workspace, timeout: recovery.timeout).rewind(to: name)
             return "Lab \"\(workspace.name)\" \(result.description)"
         }
     }

@@ -171,8 +171,8 @@ struct Run: LabVerb {
             throw LabError("the lab is up, but each \(option) needs new machines: take it down first (lab down)")
         }
         let (engines, systems) = (try up.engines.all(), try systems.list.all())
-        for engine in engines { try await options.fleet().fetch(engine) { Terminal.write($0 + "\n", to: .errors) } }
-        for system in systems { try await options.fleet().fetch(system) { Terminal.write($0 + "\n", to: .errors) } }
+        for engine in engines { try await options.fleet().software.fetch(engine) { Terminal.write($0 + "\n", to: .errors) } }
+        for system in systems { try await options.fleet().software.fetch(system) { Terminal.write($0 + "\n", to: .errors) } }
         var reports: [RunReport] = []
         for engine in engines where reports.last?.interrupted != true {
             up.engineVersion = engine.argument
@@ -187,7 +187,7 @@ struct Run: LabVerb {
 
     /// Returns this run in an instance of its own, if its scripts would replace the light machines of a lab that is up.
     private func runApart(from found: LabLocator.Found, _ state: LabState) throws -> Run? {
-        guard !inPlace, from == nil, state.settings.isLight,
+        guard !inPlace, from == nil, !state.settings.capabilities.savesMemory,
             try ScriptSelection.files(each, in: .currentDirectory()).count > 1
         else { return nil }
         var apart = self
@@ -232,13 +232,8 @@ struct Run: LabVerb {
         let printer = ProgressPrinter(file: found.file.shownPath, stream: stream)
         return try await options.withLockedLab(lab, flags: flags, inheriting: original, progress: printer) {
             workspace, progress in
-            if isTest, case let topology = workspace.topology, !topology.members.isEmpty {
-                await progress(
-                    .note(
-                        topology.orchestrator.timingNote(
-                            on: workspace.fleet, isFaithful: topology.isFaithful, isLight: topology.isLight)))
-            }
-            var runner = LabRunner.Options(
+            if isTest, !workspace.topology.members.isEmpty { await progress(.note(workspace.timingNote())) }
+            var runner = ScenarioRun.Options(
                 continues: continues, only: try selection.map { try Pattern($0) }, timeout: timeout?.duration,
                 createsCheckpoints: checkpointSteps, failures: failures, scripts: scripts)
             runner.makesMistakes = testsMistakes(of: found)
@@ -261,7 +256,7 @@ struct Run: LabVerb {
             progress.finish()
             Terminal.write(summary(report) + "\n", to: stream)
             if format == .json { Terminal.write(RunJSON.line(for: report) + "\n", to: .output) }
-            if checkpointSteps, let last = try? LabCheckpoints(workspace).all().last(where: { $0.progress != nil }) {
+            if checkpointSteps, let last = try? SnapshotManager(workspace).checkpoints().last(where: { $0.progress != nil }) {
                 Terminal.write(
                     "Rewind to a step with: \(workspace.command("rewind")) \(last.name); "
                         + "continue the run from there with: \(workspace.command("run")) --from \(last.name)\n", to: stream)

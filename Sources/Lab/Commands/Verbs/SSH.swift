@@ -36,10 +36,11 @@ struct SSH: LabVerb {
         try workspace.checkAwake(try await workspace.machines().filter { $0.name == machine[0] })
         let status: Int32
         if command.isEmpty {
-            status = try await workspace.fleet.shell(on: machine[0], asRoot: root)
+            status = try await workspace.fleet.shells.shell(on: machine[0], asRoot: root)
         } else {
             let write = CommandContext.current.write
-            status = try await workspace.fleet.runAttached(command.joined(separator: " "), on: machine[0]) { stream, data in
+            status = try await workspace.fleet.shells.runAttached(command.joined(separator: " "), on: machine[0]) {
+                stream, data in
                 write(stream == .standardOutput ? .output : .errors, data)
             }
         }

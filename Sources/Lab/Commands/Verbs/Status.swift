@@ -21,23 +21,23 @@ struct Status: LabVerb {
     func run() async throws {
         let workspace = try await options.workspace(lab, for: .looking)
         let faults = try await FaultList(workspace).observe()
-        let snapshot = try await LabSnapshot.capture(workspace)
+        let observed = try await SwarmState.captureNodes(workspace)
         switch format {
         case .table:
-            Terminal.print(Terminal.table(StatusRow.headings + snapshot.machines.map { StatusRow($0).cells }))
+            Terminal.print(Terminal.table(StatusRow.headings + observed.machines.map { StatusRow($0).cells }))
             for entry in faults {
                 let rest = Duration.seconds(entry.end.timeIntervalSinceNow.rounded())
                 let gaps = entry.missing.isEmpty ? "" : " (no longer on \(entry.missing.joined(separator: ", ")))"
                 Terminal.print("Fault for another \(rest.brief): \(entry.fault)\(gaps)")
             }
-            guard snapshot.machines.contains(where: { $0.machine?.isSuspended ?? false }) else { return }
+            guard observed.machines.contains(where: { $0.machine?.isSuspended ?? false }) else { return }
             let age = try options.store.load(workspace.name)?.suspension.map { " for \($0.since.age)" } ?? ""
             Terminal.print("Lab \"\(workspace.name)\" has been suspended\(age); resume it with: \(workspace.command("resume"))")
         case .json:
             let encoder = JSONEncoder()
             encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
             encoder.dateEncodingStrategy = .iso8601
-            let rows = snapshot.machines.map { StatusRow($0, faults: faults) }
+            let rows = observed.machines.map { StatusRow($0, faults: faults) }
             Terminal.print(String(decoding: try encoder.encode(rows), as: UTF8.self))
         }
     }
@@ -65,7 +65,7 @@ struct StatusRow: Encodable {
 
     static let headings = [["MACHINE", "STATE", "ADDRESS", "ROLE", "SWARM", "NODE", "AVAILABILITY"]]
 
-    init(_ machine: LabSnapshot.Machine, faults: [ObservedFault] = []) {
+    init(_ machine: SwarmState.Machine, faults: [ObservedFault] = []) {
         self.machine = machine.name
         state = machine.machine?.stateName ?? "Not created"
         address = machine.machine?.address ?? ""

@@ -47,10 +47,10 @@ struct Up: ReportingVerb {
                 _ = try await LabDown(opened.name, fleet: opened.fleet, store: opened.store, events: opened.events).run()
                 // A lesson in progress may have been opened with its stored text.
                 workspace = try Workspace(
-                    recreated, settings: opened.settings, fleet: opened.fleet, store: opened.store, events: opened.events)
-                workspace.isFresh = opened.isFresh
+                    recreated, settings: opened.settings, fleet: opened.fleet, store: opened.store, isFresh: opened.isFresh,
+                    events: opened.events)
             }
-            let summary = try await LabStart(workspace, options: up.lab).run()
+            let summary = try await LabBuilder(workspace, options: up.lab).reach(.start).summary
             progress.finish()
             // In a pipe, every change has already been printed as an event.
             if Terminal.isOutputTerminal { summary.swarm.forEach(Terminal.print) }

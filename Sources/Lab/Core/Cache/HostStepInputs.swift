@@ -23,7 +23,7 @@ struct HostStepInputs {
 
     /// - Parameter observed: nil before the step has run.
     /// - Throws: an error if a source is missing, or if an input cannot be read.
-    func add(to key: inout StageKey, observed: ObservedFiles?) throws {
+    func add(to key: inout StepKey, observed: ObservedFiles?) throws {
         let directory = lab.file.deletingLastPathComponent()
         key.add("strict", "\(lab.topology.isStrict)")
         key.add("the inventory", lab.topology.machines.map { "\($0.name) \($0.role) \($0.group ?? "")" }.joined(separator: "\n"))
@@ -56,7 +56,7 @@ struct HostStepInputs {
         files.addProbed(to: &key, mentioned: mentioned, inCommand: inCommand)
     }
 
-    private func addVariables(to key: inout StageKey, mentioned: Set<String>) {
+    private func addVariables(to key: inout StepKey, mentioned: Set<String>) {
         var variables = environment.filter { !Self.terminalVariables.contains($0.key) }
         // The network exists only while the lab is up, and the key of the machines has its settings.
         variables["MACHINE_NETWORK"] = nil

@@ -2,8 +2,8 @@ import Foundation
 import LabFile
 import MachineHost
 
-extension StageKey {
-    /// Describes the first stage of a lab: its machines, and the swarm that they form.
+extension StepKey {
+    /// Describes the first step of a lab: its machines, and the swarm that they form.
     ///
     /// - Parameter origins: the result of ``MachineParking/origins(of:log:)``.
     init(machinesOf lab: Workspace, origins: [String: String]) async throws {

@@ -11,7 +11,7 @@ struct ProjectInputs {
     private let moduleDirectories: Set<String>
 
     private static let toolDirectories: Set = [
-        ".git", ".hg", ".idea", ".vscode", ".tox", ".build", "node_modules", StepObserver.bytecodeDirectory,
+        ".git", ".hg", ".idea", ".vscode", ".tox", ".build", "node_modules", FileAccessMonitor.bytecodeDirectory,
     ]
 
     /// The names that Ansible looks for by itself, beside a playbook or in the working directory.
@@ -36,7 +36,7 @@ struct ProjectInputs {
     ///
     /// - Returns: those of `searched` that the input files mention.
     /// - Throws: an error if a file exists, but cannot be read.
-    func addUsed(to key: inout StageKey, searching searched: Set<String>) throws -> Set<String> {
+    func addUsed(to key: inout StepKey, searching searched: Set<String>) throws -> Set<String> {
         var mentioned: Set<String> = []
         for name in observed.inputs where !key.contains(name) {
             let path = project.path(named: name)
@@ -51,7 +51,7 @@ struct ProjectInputs {
         }
         for name in observed.directories {
             let path = project.path(named: name)
-            let entries = listing.directories[path].map(StepObserver.names) ?? ["/"]
+            let entries = listing.directories[path].map(FileAccessMonitor.names) ?? ["/"]
             key.addPossible(name + "/", entries.joined(separator: "/"))
             if isSearched(path), !key.contains(name + "/") {
                 key.add(name + "/", entries.filter(Self.isVisible).joined(separator: "/"))
@@ -69,11 +69,11 @@ struct ProjectInputs {
     /// - Parameters:
     ///   - mentioned: the words in the step's command, scripts and variables.
     ///   - inCommand: the words in the command itself.
-    func addProbed(to key: inout StageKey, mentioned: Set<String>, inCommand: Set<String>) {
+    func addProbed(to key: inout StepKey, mentioned: Set<String>, inCommand: Set<String>) {
         let mentioned = mentioned.union(Self.implicitNames)
         let parents = Set(observed.inputs.flatMap { project.path(named: $0).ancestorPaths })
         for (directory, entries) in ownDirectories {
-            let names = StepObserver.names(among: entries)
+            let names = FileAccessMonitor.names(among: entries)
             // A script may compute a name, as in `env/$STAGE.env`.
             let isReachable = !isTopLevel(directory) && (parents.contains(directory) || isMentioned(directory, in: mentioned))
             let candidates = names.filter { name in
@@ -95,7 +95,7 @@ struct ProjectInputs {
     }
 
     /// - Parameter isNamed: true if a script certainly refers to the file, so that its existence is a known input.
-    private func addExamined(_ path: String, isNamed: Bool, to key: inout StageKey) {
+    private func addExamined(_ path: String, isNamed: Bool, to key: inout StepKey) {
         let name = project.name(of: path)
         guard path != project.labFile, !observed.inputs.contains(name), !observed.outputs.contains(name), !isInSources(path)
         else { return }

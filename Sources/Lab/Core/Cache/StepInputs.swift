@@ -7,9 +7,9 @@ import MachineRegistry
 struct StepInputs: Sendable {
     let lab: Workspace
     let setup: SetupStep
-    /// The stage from which the step starts.
-    let before: SetupStage
-    /// The variables of the host's shell at that stage.
+    /// The record of the previous step.
+    let before: StepRecord
+    /// The variables of the host's shell after that step.
     let environment: [String: String]
     let project: ProjectTree
 
@@ -19,9 +19,9 @@ struct StepInputs: Sendable {
     ///   - builds: builds the images of a stack first, because only the builder knows what they depend on.
     ///   - observed: the files that a host step has used; nil before it has run.
     /// - Throws: `CancellationError` only. Other errors become the key's obstacle, and the step itself reports them.
-    func key(builds: Bool, observed: ObservedFiles? = nil) async throws -> StageKey {
-        var key = StageKey()
-        key.add("the step", setup.definition)
+    func key(builds: Bool, observed: ObservedFiles? = nil) async throws -> StepKey {
+        var key = StepKey()
+        key.add(StepKey.definitionInput, setup.definition)
         for name in Set(setup.parts.flatMap(\.references)) {
             if let value = lab.topology.variables[name] { key.add("the constant \(name)", value) }
         }
@@ -42,7 +42,7 @@ struct StepInputs: Sendable {
         return key
     }
 
-    private func add(_ stack: Stack, builds: Bool, to key: inout StageKey) async throws {
+    private func add(_ stack: Stack, builds: Bool, to key: inout StepKey) async throws {
         key.add("the services of stack \(stack.name)", try stack.text())
         for (_, content) in stack.attachments.sorted(by: { $0.key < $1.key }) {
             key.add("a secret or config of stack \(stack.name)", content.base64EncodedString())
@@ -61,7 +61,7 @@ struct StepInputs: Sendable {
             before.loadedImages.contains(LoadedImage.tagged(image)) || lab.store.sharedImages.image(named: image) != nil
         if try await lab.hasRegistry(of: image) || isLoaded { return "from an earlier stage" }
         guard
-            let version = try await lab.fleet.version(
+            let version = try await lab.fleet.images.version(
                 ofImage: image, for: lab.name, order: lab.topology.imageOrder, access: lab.registryAccess)
         else {
             throw LabError("the digest of \(image) is unknown")

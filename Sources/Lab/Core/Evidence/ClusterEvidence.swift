@@ -15,7 +15,7 @@ struct ClusterEvidence: Sendable {
     init(lab: Workspace, timeout: Duration? = nil, secrets: Secrets = Secrets()) {
         self.lab = lab
         self.secrets = secrets
-        self.timeout = timeout ?? (lab.topology.isLight ? .seconds(20) : .seconds(60))
+        self.timeout = timeout ?? lab.capabilities.timeout(native: .seconds(20), emulated: .seconds(60))
     }
 
     /// Writes `MACHINE.log`, `swarm.txt`, `services/SERVICE.log` and `cluster.svg`, and `MACHINE.console` for cloud images.
@@ -46,8 +46,8 @@ struct ClusterEvidence: Sendable {
                 return nil
             }
             group.addTask {
-                guard let snapshot = try? await withTimeout(timeout, { try await LabSnapshot.capture(lab) }) else { return nil }
-                try Data(SVGGraph(snapshot).document.utf8).write(to: folder.appending(path: "cluster.svg"), options: .atomic)
+                guard let observed = try? await withTimeout(timeout, { try await SwarmState.capture(lab) }) else { return nil }
+                try Data(SVGGraph(observed).document.utf8).write(to: folder.appending(path: "cluster.svg"), options: .atomic)
                 return nil
             }
             return try await group.reduce(into: [String]()) { lines, line in if let line { lines.append(line) } }
@@ -60,7 +60,7 @@ struct ClusterEvidence: Sendable {
     private func writeJournal(of machine: FleetMachine?, _ name: String, to folder: URL, since: Date) async throws -> String? {
         // In a cloud image, the user's own set-up is under test. It may also have locked this program out.
         let isSystem = lab.systemMachines.contains(name)
-        if isSystem, let console = await lab.fleet.consoleTail(of: name) {
+        if isSystem, let console = await lab.fleet.shells.consoleTail(of: name) {
             try save(secrets.masking(console) + "\n", as: folder.appending(path: "\(name).console"))
         }
         // Limits a journal that a service floods.
@@ -135,7 +135,7 @@ struct ClusterEvidence: Sendable {
         let fleet = lab.fleet
         do {
             return try await withTimeout(timeout) { [timeout] in
-                try await fleet.run(command, on: machine.name, input: nil, timeout: timeout) { _, _ in }
+                try await fleet.shells.run(command, on: machine.name, input: nil, timeout: timeout) { _, _ in }
             }
         } catch is CommandTimedOut {
             throw LabError("the machine did not answer within \(timeout.brief)")

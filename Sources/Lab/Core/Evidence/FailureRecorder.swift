@@ -65,14 +65,14 @@ public struct FailureRecorder: Sendable {
     }
 
     private func save(_ name: String, _ record: inout FailureRecord) async throws {
-        guard !lab.topology.isLight else {
+        guard lab.capabilities.savesMemory else {
             record.notes.append(
                 "Containers cannot save their memory. The machines stay as the failure left them: \(lab.command("open"))")
             return
         }
-        let checkpoint = Checkpoint.name(for: name)
+        let checkpoint = Snapshot.name(for: name)
         do {
-            try await LabCheckpoints(lab.quiet).create(checkpoint, replaces: true)
+            try await SnapshotManager(lab.quiet).create(checkpoint, replaces: true)
             record.rewind = "\(lab.command("rewind")) \(checkpoint)"
         } catch {
             try Task.checkCancellation()
@@ -81,7 +81,7 @@ public struct FailureRecorder: Sendable {
     }
 }
 
-extension Checkpoint {
+extension Snapshot {
     /// Returns a valid name for a checkpoint that resembles `text`. Keeps the end of long texts, which tells tests of one file apart.
     static func name(for text: String) -> String {
         let words = text.split { !$0.isASCII || !($0.isLetter || $0.isNumber) }

@@ -51,7 +51,7 @@ extension FaultList {
     func impose(_ fault: Fault) async throws {
         let holds = holds
         try await forEachConcurrently(fault.machines, limit: 8) { [lab] in
-            try await lab.fleet.hold($0, holds[$0] ?? [], log: lab.warnings)
+            try await lab.fleet.faults.hold($0, holds[$0] ?? [], log: lab.warnings)
         }
     }
 
@@ -59,12 +59,12 @@ extension FaultList {
     ///
     /// - Returns: the machines that had one. Their timers have stood still, and they have missed the changes of the list.
     func release(keeping faults: [ActiveFault]) async throws -> Set<String> {
-        let isDamaged = (try? all()) == nil && !lab.topology.isLight
+        let isDamaged = (try? all()) == nil && lab.capabilities.hasOwnKernel
         let before = isDamaged ? Dictionary(uniqueKeysWithValues: names.map { ($0, Set(Hold.allCases)) }) : holds
         let after = faults.holds
         let released = before.filter { !$0.value.isSubset(of: after[$0.key] ?? []) }.keys.sorted()
         try await forEachConcurrently(released, limit: 8) { [lab] in
-            try await lab.fleet.hold($0, after[$0] ?? [], log: lab.warnings)
+            try await lab.fleet.faults.hold($0, after[$0] ?? [], log: lab.warnings)
         }
         return Set(released)
     }

@@ -96,12 +96,14 @@ extension FaultList {
         let listed = holds
         let asked = machines.filter { listed[$0.name] != nil && $0.state != nil }.map(\.name)
         return Dictionary(
-            uniqueKeysWithValues: try await mapConcurrently(asked) { [lab] in ($0, try await lab.fleet.holds(of: $0)) })
+            uniqueKeysWithValues: try await mapConcurrently(asked) { [lab] in ($0, try await lab.fleet.faults.holds(of: $0)) })
     }
 
     private func records(of machines: Set<String>) async -> [String: FaultRecord] {
         let records = await mapConcurrently(machines.sorted(), limit: 8) { [lab] name in
-            let result = try? await lab.fleet.run(FaultRecord.command, on: name, input: nil, timeout: .seconds(20)) { _, _ in }
+            let result = try? await lab.fleet.shells.run(FaultRecord.command, on: name, input: nil, timeout: .seconds(20)) {
+                _, _ in
+            }
             return result.flatMap { FaultRecord($0.text) }.map { (name, $0) }
         }
         return Dictionary(uniqueKeysWithValues: records.compactMap(\.self))

@@ -35,7 +35,7 @@ public struct FaultList: Sendable {
             try await reconcileWhileLocked()
             let affected = Set(fault.machines + fault.ends(among: names))
             try await check(fault, on: affected)
-            if fault.hold != nil { try await lab.fleet.startFaultTimer(for: lab.name) }
+            if fault.hold != nil { try await lab.fleet.faults.startFaultTimer(for: lab.name) }
             let faults = try all() + [ActiveFault(fault: fault, end: Date() + fault.time.seconds)]
             let released = try await release(keeping: faults)
             try save(faults)
@@ -202,7 +202,9 @@ public struct FaultList: Sendable {
             func attempt() async throws -> CommandResult {
                 guard let (words, plan) = job(name) else { return CommandResult(status: 0) }
                 let text = Data(FaultProgram.text(plan).utf8)
-                return try await fleet.run(FaultProgram.command(words), on: name, input: text, timeout: .seconds(120)) { _, _ in }
+                return try await fleet.shells.run(FaultProgram.command(words), on: name, input: text, timeout: .seconds(120)) {
+                    _, _ in
+                }
             }
             do {
                 var result = try await attempt()

@@ -18,7 +18,9 @@ struct ProgramLoan: Sendable {
             throw LabError("cannot read \(programs.joined(separator: ", ")): \(archive.errorText.trimmed)")
         }
         let command = ShellWord.quote(all: ["sudo", "sh", "-c", Self.unpack, "/run/lab-programs"])
-        let result = try await fleet.run(command, on: machine, input: archive.standardOutput, timeout: .seconds(120)) { _, _ in }
+        let result = try await fleet.shells.run(command, on: machine, input: archive.standardOutput, timeout: .seconds(120)) {
+            _, _ in
+        }
         guard result.succeeded else { throw LabError("cannot copy the programs of this fault: \(result.errorText.trimmed)") }
     }
 }

@@ -7,7 +7,7 @@ import MachineRegistry
 import Processes
 
 /// The machines of one store, on libvirt.
-public struct LibvirtFleet: Fleet {
+public struct LibvirtFleet: FleetDriver {
     let machines: Machines
     /// The folder with `docker-machine`, first on the `PATH` of host commands.
     let programs: URL
@@ -168,15 +168,15 @@ public struct LibvirtFleet: Fleet {
     public func standInNotice(about names: [String]) -> String? { StandInRecord(store: machines.store).notice(about: names) }
 
     public func prefetch(_ image: String, for lab: String, order: ImageOrder, access: RegistryAccess) async throws -> String? {
-        try await images(for: lab, order, access).fetch(image)
+        try await imagePrefetch(for: lab, order, access).fetch(image)
     }
 
     public func version(ofImage image: String, for lab: String, order: ImageOrder, access: RegistryAccess) async throws -> String?
     {
-        try await images(for: lab, order, access).version(of: image)
+        try await imagePrefetch(for: lab, order, access).version(of: image)
     }
 
-    private func images(for lab: String, _ order: ImageOrder, _ access: RegistryAccess) throws -> ImagePrefetch {
+    private func imagePrefetch(for lab: String, _ order: ImageOrder, _ access: RegistryAccess) throws -> ImagePrefetch {
         let logins = DockerLogins(clientFolder: ImageEngine.clientFolder())
         return try ImagePrefetch(store: machines.store, owner: lab, order: order, logins: logins, access: access)
     }

@@ -39,13 +39,13 @@ struct GoalCheck {
     private func ask<Answer: Sendable>(
         _ machine: String, _ request: @escaping @Sendable (any SwarmClient) async throws -> Answer
     ) async throws -> Answer {
-        try await withTimeout(.seconds(lab.topology.isLight ? 5 : 20)) { [lab] in try await request(lab.fleet.swarm(of: machine))
-        }
+        let limit = lab.capabilities.timeout(native: .seconds(5), emulated: .seconds(20))
+        return try await withTimeout(limit) { [lab] in try await request(lab.fleet.engines.swarm(of: machine)) }
     }
 
     /// Finds out why the manager has not answered.
     private func explain(_ error: any Error, _ machines: [FleetMachine]) async -> LocalizedText {
-        if "\(error)".contains("does not have a leader") { return LessonMessage.noQuorum }
+        if DockerFailure(error) == .noLeader { return LessonMessage.noQuorum }
         guard error is APIError, let info = try? await ask(goal.manager, { try await $0.info() }) else {
             return LessonMessage.silent(goal.manager)
         }
@@ -54,7 +54,7 @@ struct GoalCheck {
         case "active" where !info.controlAvailable: return LessonMessage.role(of: goal.manager, isManager: false)
         case "inactive":
             let others = machines.filter { $0.state == .running && $0.name != goal.manager }.map(\.name)
-            let states = await SwarmView.ask(others, of: lab.fleet) { try await $0.availability() ?? "" }
+            let states = await lab.fleet.engines.ask(others) { try await $0.availability() ?? "" }
             guard case .node(let node) = goal.subject, node.name == goal.manager,
                 let founder = others.first(where: { states[$0] == "active/manager" }),
                 states.values.count(where: { $0 != "inactive" }) == 1
@@ -132,7 +132,7 @@ struct GoalCheck {
         let judged = StackStatus(services: [service], tasks: tasks) { _ in nil }
         guard let status = judged.services.first, !status.finishedTasks.isEmpty else { return nil }
         let nodes = try await ask(goal.manager) { try await $0.nodes() }
-        let reported = SwarmSample(nodes: nodes, services: [service], tasks: tasks.filter { $0.serviceID == service.id })
+        let reported = SwarmState(nodes: nodes, services: [service], tasks: tasks.filter { $0.serviceID == service.id })
         var stops = HealthStops()
         let sample = await stops.marking(reported, asking: ContainerInquiry(lab: lab, nodes: nodes, machines: machines))
         if let machine = stops.silentMachine(of: status) { return LessonMessage.silent(machine) }

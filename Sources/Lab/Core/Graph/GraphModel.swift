@@ -38,16 +38,16 @@ struct GraphModel {
     var services: [Service]
     var isLive: Bool
 
-    init(_ snapshot: LabSnapshot) {
-        title = snapshot.name
-        isLive = snapshot.isLive
-        let order = Dictionary(snapshot.services.enumerated().map { ($1.id, $0) }) { first, _ in first }
-        let boxes = snapshot.machines.map { Self.box($0, snapshot, order) }
+    init(_ observed: SwarmState) {
+        title = observed.name
+        isLive = observed.isLive
+        let order = Dictionary(observed.services.enumerated().map { ($1.id, $0) }) { first, _ in first }
+        let boxes = observed.machines.map { Self.box($0, observed, order) }
         managers = boxes.filter { $0.role == .manager }
         workers = boxes.filter { $0.role == .worker }
         others = boxes.filter { $0.role == .none }
-        services = snapshot.services.map { service in
-            let running = snapshot.tasks.count { $0.serviceID == service.id && $0.status.state == "running" }
+        services = observed.services.map { service in
+            let running = observed.tasks.count { $0.serviceID == service.id && $0.status.state == "running" }
             return Service(name: service.spec.name ?? "", detail: Self.detail(service, running: running))
         }
         let count = boxes.count
@@ -55,8 +55,8 @@ struct GraphModel {
             "\(count) machine\(count == 1 ? "" : "s")",
             managers.isEmpty ? nil : "\(managers.count) manager\(managers.count == 1 ? "" : "s")",
             workers.isEmpty ? nil : "\(workers.count) worker\(workers.count == 1 ? "" : "s")",
-            snapshot.networks.isEmpty ? nil : "networks: \(snapshot.networks.joined(separator: ", "))",
-            snapshot.isLive ? nil : "from the lab file",
+            observed.networks.isEmpty ? nil : "networks: \(observed.networks.joined(separator: ", "))",
+            observed.isLive ? nil : "from the lab file",
         ]
         subtitle = parts.compactMap { $0 }.joined(separator: "  ·  ")
     }
@@ -75,13 +75,13 @@ struct GraphModel {
         return ([tasks, withoutDigest] + ports).joined(separator: "  ·  ")
     }
 
-    private static func box(_ machine: LabSnapshot.Machine, _ snapshot: LabSnapshot, _ order: [String: Int]) -> Box {
+    private static func box(_ machine: SwarmState.Machine, _ observed: SwarmState, _ order: [String: Int]) -> Box {
         let node = machine.node
         let role = node?.role ?? machine.role
         let badge = node?.isLeader ?? false ? "Leader" : role == .manager ? "Manager" : role == .worker ? "Worker" : ""
         var remarks: [String] = []
         var isUp: Bool?
-        if snapshot.isLive {
+        if observed.isLive {
             isUp = machine.machine?.state == .running && node?.isReady ?? true
             // A stopped machine implies that its node is down.
             if machine.machine?.state != .running {
@@ -92,9 +92,9 @@ struct GraphModel {
             if node?.managerStatus?.reachability == "unreachable" { remarks.append("unreachable") }
             if let node, node.spec.availability != "active" { remarks.append(node.spec.availability) }
         }
-        let tasks = snapshot.tasks.filter { node != nil && $0.nodeID == node?.id }.compactMap { task -> Task? in
+        let tasks = observed.tasks.filter { node != nil && $0.nodeID == node?.id }.compactMap { task -> Task? in
             guard let index = task.serviceID.flatMap({ order[$0] }) else { return nil }
-            let name = snapshot.services[index].spec.name ?? ""
+            let name = observed.services[index].spec.name ?? ""
             let slot = task.slot.flatMap { $0 > 0 ? ".\($0)" : nil } ?? ""
             return Task(title: name + slot, service: index, state: task.status.state)
         }

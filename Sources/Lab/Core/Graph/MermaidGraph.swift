@@ -2,7 +2,7 @@
 public struct MermaidGraph {
     private let model: GraphModel
 
-    public init(_ snapshot: LabSnapshot) { model = GraphModel(snapshot) }
+    public init(_ observed: SwarmState) { model = GraphModel(observed) }
 
     public var document: String {
         var lines = ["---", "title: \(Self.title(model.title))", "---", "flowchart TB"]

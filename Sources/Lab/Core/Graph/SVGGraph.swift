@@ -4,7 +4,7 @@ import LabFile
 public struct SVGGraph {
     private let model: GraphModel
 
-    public init(_ snapshot: LabSnapshot) { model = GraphModel(snapshot) }
+    public init(_ observed: SwarmState) { model = GraphModel(observed) }
 
     // Sizes in pixels.
     private static let margin = 32

@@ -13,7 +13,7 @@ public struct ImagePull: Sendable {
         let systems = lab.topology.machines.compactMap { lab.request(for: $0).system }
         guard !images.isEmpty || !systems.isEmpty else { throw LabError("lab \"\(lab.name)\" names no images") }
         for (index, system) in systems.enumerated() where !systems[..<index].contains(system) {
-            try await lab.fleet.fetch(system) { lab.events(.note($0)) }
+            try await lab.fleet.software.fetch(system) { lab.events(.note($0)) }
             report(system.description, "ready")
         }
         var isComplete = true
@@ -24,7 +24,8 @@ public struct ImagePull: Sendable {
             }
             lab.events(.note("Fetching \(image)"))
             do {
-                _ = try await lab.fleet.prefetch(image, for: lab.name, order: lab.topology.imageOrder, access: lab.registryAccess)
+                _ = try await lab.fleet.images.prefetch(
+                    image, for: lab.name, order: lab.topology.imageOrder, access: lab.registryAccess)
                 report(image, "ready")
             } catch {
                 try Task.checkCancellation()

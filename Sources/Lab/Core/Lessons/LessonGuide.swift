@@ -65,7 +65,6 @@ public actor LessonGuide {
     /// The index of the current exercise, or of the next one.
     private var exerciseIndex: Int { steps.prefix(progress.position.step).count { $0.exercise != nil } }
     private var isPostponed: Bool { progress.outcomes?[exerciseIndex] == .postponed }
-    private var history: LabHistory { LabHistory(lab, for: .lesson) }
     private var wording: LessonWording { LessonWording(lab.topology, language: language, values: values, machines: machines) }
 
     /// - Parameters:
@@ -211,7 +210,7 @@ public actor LessonGuide {
                     let isShown = !isSkipped && progress.solved.contains(number)
                     if !goesOn || isShown || exercise.afterwards != nil || lab.topology.isExam { return try await celebrate() }
                     // Light machines cannot be saved after the steps without text that may follow.
-                    if !history.keepsProcesses { await saveCheckpoint() }
+                    if !lab.capabilities.savesMemory { await saveCheckpoint() }
                     return
                 }
                 let least = isPaused && checkRequest == nil ? Self.unattendedPause : .seconds(1)
@@ -245,7 +244,7 @@ public actor LessonGuide {
     private func isDone(_ exercise: Exercise) async throws -> Bool {
         let (runner, number, before) = (runner, number, values)
         let start = Instant.now
-        let patience = Duration.seconds(stage.unmet == nil || lab.topology.isLight ? 7 : 40)
+        let patience = lab.capabilities.timeout(native: .seconds(7), emulated: .seconds(stage.unmet == nil ? 7 : 40))
         let watchdog = Task {
             try await Time.sleep(for: patience)
             stage.unmet = UnmetCheck(
@@ -428,7 +427,7 @@ public actor LessonGuide {
             lab.events = { [weak self] event in
                 if case .stepStarted(let number, _, _) = event { Task { await self?.showRepetition(of: number - 1) } }
             }
-            let position = try await LabHistory(lab, for: .lesson).undo(toStep: exercises[target] + 1)
+            let position = try await LabBuilder(lab).reach(.step(exercises[target]), from: .undoPoint()).progress
             runner = StepRunner(lab: self.lab, session: try HostSession(of: lab, content: position.session), deadline: nil)
             progress.position = position
             progress.solved = progress.solved.filter { $0 <= exercises[target] }
@@ -437,7 +436,7 @@ public actor LessonGuide {
             (effort.undos, effort.finished) = (effort.undos + 1, nil)
             values = lab.values(at: position)
             try save()
-            try await history.removeCheckpoints(after: position.step)
+            try await SnapshotManager(self.lab).prune(for: .undo(toStep: position.step))
         } catch {
             try Task.checkCancellation()
             notice = LessonMessage.failure(error)
@@ -465,11 +464,12 @@ public actor LessonGuide {
     private func saveCheckpoint() async {
         let (number, values, runner) = (number, values, runner)
         do {
-            guard try history.needsCheckpoint(after: number - 1) else { return }
+            let points = UndoPoints(lab)
+            guard try points.isDue(after: number - 1) else { return }
             let lock = try await lab.waitForLock()
             defer { lock.release() }
-            try await history.save(at: runner.position(after: number - 1, values))
-            try await history.removeOldCheckpoints()
+            try await points.save(at: runner.position(after: number - 1, values))
+            if lab.capabilities.savesMemory { try await SnapshotManager(lab).prune(for: .exerciseSaved) }
         } catch { stage.notice = LessonMessage.failure(error) }
     }
 

@@ -13,7 +13,7 @@ public struct LessonProgress: Codable, Sendable, Equatable {
     }
 
     /// The finished steps, and what they have captured.
-    public var position = Checkpoint.Progress(step: 0, name: "")
+    public var position = ScenarioProgress.start
     /// The numbers of the exercises that `lab` did for the learner.
     public var solved: Set<Int> = []
     /// By the indices of an exam's exercises. Nil in other lessons, and in files of former releases.
@@ -44,17 +44,6 @@ public struct LessonProgress: Codable, Sendable, Equatable {
     }
 }
 
-extension Checkpoint.Progress {
-    /// Returns the position behind the step with the same name, which may have moved in the lab file.
-    func adapted(to steps: [Step]) -> Self {
-        guard step > 0, !steps.indices.contains(step - 1) || steps[step - 1].name != name else { return self }
-        var position = self
-        position.step = steps.firstIndex { $0.names.contains(name) }.map { $0 + 1 } ?? min(step, steps.count)
-        position.name = position.step > 0 ? steps[position.step - 1].name : ""
-        return position
-    }
-}
-
 /// The help and the time that a learner has needed for a whole lesson.
 public struct LessonEffort: Codable, Sendable, Equatable {
     public var hints = 0
@@ -80,7 +69,7 @@ extension Workspace {
 
     /// Returns true if a learner has begun the lesson, and its machines are as they have left them.
     public func isLessonInProgress() async throws -> Bool {
-        guard let state = try store.load(name), state.isComplete, state.suspension == nil, state.file == file.path,
+        guard let state = try store.load(name), state.phase == .up, state.suspension == nil, state.file == file.path,
             state.settings.seed == settings.seed, state.settings.orchestrator == settings.orchestrator,
             store.progress(of: name)?.position.step ?? 0 > 0
         else { return false }

@@ -61,7 +61,7 @@ public struct LessonTrust: Sendable {
     }
 
     private var record: URL {
-        let programs = StepChanges.digests(ofFilesIn: found.topology, file: found.file, until: found.topology.steps.count)
+        let programs = NamedFiles.digests(of: found.topology, file: found.file, until: found.topology.steps.count)
         let sources = found.topology.setup.flatMap { $0.sources ?? [] }.map(found.file.deletingLastPathComponent().resolving)
         let parts =
             [found.source] + effects + programs.sorted { $0.key < $1.key }.map(\.value)

@@ -27,11 +27,11 @@ public struct LabDown: Sendable {
     public func run() async throws -> [String] {
         guard let state = try store.load(name) else { return [] }
         await store.endRun(of: name)
-        let machines = try await fleet.machines().filter { state.machines.contains($0.name) }
+        let machines = try await fleet.lifecycle.machines().filter { state.machines.contains($0.name) }
         let present = machines.map(\.name)
-        if let notice = fleet.standInNotice(about: present) { events(.note(notice)) }
+        if let notice = fleet.images.standInNotice(about: present) { events(.note(notice)) }
         // A killed command leaves machines that run, but are not listed yet.
-        for machine in state.machines where !present.contains(machine) { try await fleet.remove(machine) }
+        for machine in state.machines where !present.contains(machine) { try await fleet.lifecycle.remove(machine) }
         let parked = await park(state, machines)
         var remaining = present.filter { !parked.contains($0) }
         // The cause of a failure may be temporary.
@@ -63,14 +63,14 @@ public struct LabDown: Sendable {
 
     /// Returns the machines that are in the cache now. After a failure, they are removed like the others.
     private func park(_ state: LabState, _ machines: [FleetMachine]) async -> [String] {
-        guard state.stages.first?.checkpoint != nil else { return [] }
+        guard !state.cached.steps.isEmpty else { return [] }
         do {
             return try await uninterrupted {
                 guard fillsCache, let cache = try LabCache(fleet, store) else { return [] }
                 events(.machine("cache", "keeping the machines as they were after the set-up"))
                 let parked = try await cache.park(state, among: machines)
                 try await cache.parking.trimParked(to: cache.limit, leaving: 0)
-                let isKept = !parked.isEmpty && cache.entries(of: name).first?.lab.stages.first == state.stages.first
+                let isKept = !parked.isEmpty && cache.entries(of: name).first?.lab.steps.first == state.chain.first
                 events(.machineDone("cache", isKept ? "keeps the lab for its next start" : "does not keep the lab"))
                 for machine in parked { events(.machineDone(machine, "removed")) }
                 return parked
@@ -91,7 +91,7 @@ public struct LabDown: Sendable {
             try Task.checkCancellation()
             events(.machine(machine, "removing"))
             do {
-                try await uninterrupted { try await fleet.remove(machine) }
+                try await uninterrupted { try await fleet.lifecycle.remove(machine) }
                 events(.machineDone(machine, "removed"))
             } catch {
                 events(.machineFailed(machine, "cannot be removed: \(error)"))

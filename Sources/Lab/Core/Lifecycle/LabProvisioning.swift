@@ -31,7 +31,7 @@ public struct LabProvisioning: Sendable {
     /// Runs the scripts of new machines.
     func finish(_ names: [String]) async throws {
         for request in requests where names.contains(request.name) {
-            try await reporting(request.name) { try await lab.fleet.finishProvisioning(request, log: $0) }
+            try await reporting(request.name) { try await lab.fleet.software.finishProvisioning(request, log: $0) }
         }
     }
 
@@ -46,33 +46,16 @@ public struct LabProvisioning: Sendable {
                 "machine \"\(request.name)\" is not running: start it (\(lab.command("fault")) start \(request.name)), or choose others with --on"
             )
         }
-        try await forgetFormerStates()
+        try lab.record(.provisioningStarted(MachineSettingsRecord.stored(in: lab.state(), of: lab)))
+        try await SnapshotManager(lab).prune(for: .provisioning)
         let wanted = MachineSettingsRecord.all(of: lab)
         for request in chosen {
             // After a failure, the machine has neither provisioning.
-            try record("", for: request.name)
-            try await reporting(request.name) { try await lab.fleet.provisionAgain(request, log: $0) }
-            try record(wanted[request.name]?[LabState.provisionKey], for: request.name)
+            try lab.record(.provisioningChanged(machine: request.name, digest: ""))
+            try await reporting(request.name) { try await lab.fleet.software.provisionAgain(request, log: $0) }
+            try lab.record(.provisioningChanged(machine: request.name, digest: wanted[request.name]?[LabState.provisionKey]))
         }
         return chosen.map(\.name)
-    }
-
-    /// Removes the checkpoints to which a reset would return. The others learn which provisioning they contain.
-    private func forgetFormerStates() async throws {
-        try lab.store.update(lab.name) { state in
-            state.machineSettings = MachineSettingsRecord.stored(in: state, of: lab)
-            for index in state.checkpoints.indices {
-                let checkpoint = state.checkpoints[index]
-                state.checkpoints[index].provisioning = checkpoint.provisioning ?? state.provisioning
-                let isOfRun = checkpoint.progress != nil && Names.isStepCheckpoint(checkpoint.name)
-                if isOfRun || checkpoint.isRestartPoint { state.checkpoints[index].isComplete = false }
-            }
-        }
-        try await LabCheckpoints(lab).removeIncomplete()
-    }
-
-    private func record(_ digest: String?, for machine: String) throws {
-        try lab.store.update(lab.name) { $0.provisioning[machine] = digest }
     }
 
     private func reporting(_ name: String, _ work: (@escaping Log) async throws -> Void) async throws {
@@ -81,9 +64,9 @@ public struct LabProvisioning: Sendable {
         do { try await work { events(.machine(name, $0)) } } catch {
             try Task.checkCancellation()
             events(.machineFailed(name, "provisioning failed"))
-            throw LabError("cannot provision machine \"\(name)\": \(error)")
+            throw LabError("cannot provision machine \"\(name)\"", cause: error)
         }
-        try lab.store.update(lab.name) { $0.unprovisioned.removeAll { $0 == name } }
+        try lab.record(.provisioningFinished(machine: name))
         events(.machineDone(name, "provisioned"))
     }
 }

@@ -2,7 +2,7 @@ import Foundation
 import LabFile
 import MachineCore
 
-/// Finds what ``LabUp`` would refuse in a valid lab file, without creating anything.
+/// Finds what ``MachineReconciler`` would refuse in a valid lab file, without creating anything.
 public struct LabValidation: Sendable {
     private let found: LabLocator.Found
     private let engines: EngineCache

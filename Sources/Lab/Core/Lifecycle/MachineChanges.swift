@@ -57,7 +57,7 @@ public struct MachineChanges: Sendable {
 
     /// - Throws: ``LabError`` with the ``description()``.
     func refuse() async throws {
-        if let description = try await description() { throw LabError(description) }
+        if let description = try await description() { throw LabError(description, code: .outdated) }
     }
 }
 

@@ -22,13 +22,12 @@ struct RollingUpgrade: Sendable {
     /// - Throws: ``LabError`` if an engine does not start, or the swarm does not recover. The other machines keep their engines then.
     func run() async throws -> Report {
         let engine = upgrade.engine.resolved(in: lab.file.deletingLastPathComponent())
-        try await lab.fleet.fetch(engine) { lab.events(.note($0)) }
+        try await lab.fleet.software.fetch(engine) { lab.events(.note($0)) }
         let machines = try await lab.machines()
         for name in upgrade.machines { _ = try machines.running(name) }
-        let view = try await SwarmView.capture(lab)
-        let nodes = view.infos.compactMapValues { info in view.nodes?.first { $0.id == info.nodeID } }
-        var live = LiveLab(lab.topology)
-        if view.nodes != nil { live.services = try await ask { try await $0.services() } }
+        var live = try await SwarmState.captureNodes(lab)
+        let nodes = live.infos.compactMapValues { info in live.nodes.first { $0.id == info.nodeID } }
+        if live.status == .ready { live.services = try await ask { try await $0.services() } }
         var (report, total) = (Report(), RequestCount())
         for name in Self.order(upgrade.machines, nodes) {
             let members = machines.filter { nodes[$0.name] != nil && $0.state == .running }
@@ -57,7 +56,7 @@ struct RollingUpgrade: Sendable {
 
     /// Returns the new version.
     private func change(_ name: String, node: SwarmNode?, to engine: EngineSource) async throws -> String {
-        let health = try await SwarmHealth.capture(lab)
+        let health = try await RecoveryTarget.capture(lab)
         guard let node else { return try await install(engine, on: name, health) }
         let before = Self.runningCounts(try await ask { try await $0.tasks() })
         let availability = node.spec.availability
@@ -91,9 +90,9 @@ struct RollingUpgrade: Sendable {
         }
     }
 
-    private func install(_ engine: EngineSource, on name: String, _ health: SwarmHealth?) async throws -> String {
+    private func install(_ engine: EngineSource, on name: String, _ health: RecoveryTarget?) async throws -> String {
         lab.events(.machine(name, "installing Docker \(engine)"))
-        let version = try await lab.fleet.changeEngine(of: name, to: engine)
+        let version = try await lab.fleet.software.changeEngine(of: name, to: engine)
         try await SwarmRecovery(lab.quiet, timeout: timeout).wait(for: health)
         return version
     }
@@ -125,7 +124,7 @@ struct RollingUpgrade: Sendable {
         var polling = Polling(within: timeout, every: .milliseconds(500))
         while true {
             do {
-                let swarm = try await lab.fleet.swarm(of: lab.answeringManager(within: .seconds(30)))
+                let swarm = try await lab.fleet.engines.swarm(of: lab.answeringManager(within: .seconds(30)))
                 return try await withTimeout(.seconds(60)) { try await request(swarm) }
             } catch {
                 guard try await polling.next() else { throw error }

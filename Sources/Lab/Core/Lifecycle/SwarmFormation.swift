@@ -77,7 +77,7 @@ struct SwarmFormation: Sendable {
     /// too, but it has an address in another network, or that of another machine.
     private func formerNodes(of members: [Member], among nodes: [SwarmNode]) async throws -> Set<String> {
         guard !members.isEmpty else { return [] }
-        let machines = try await lab.fleet.machines()
+        let machines = try await lab.fleet.lifecycle.machines()
         let former = nodes.filter { node in
             guard members.contains(where: { $0.machine.name == node.hostname }), let address = node.status.address,
                 let machine = machines.first(where: { $0.name == node.hostname })
@@ -110,7 +110,7 @@ struct SwarmFormation: Sendable {
     }
 
     private func inspectMembers() async throws -> [Member] {
-        let machines = try await lab.fleet.machines()
+        let machines = try await lab.fleet.lifecycle.machines()
         // An emulated machine needs a second for its first answer.
         return try await mapConcurrently(lab.topology.members, afterFailure: .cancelOthers) { wanted in
             guard let address = machines.first(where: { $0.name == wanted.name })?.address else {
@@ -118,7 +118,7 @@ struct SwarmFormation: Sendable {
                     "machine \"\(wanted.name)\" has no address, so it cannot join a swarm; see docker-machine status \(wanted.name)"
                 )
             }
-            let control = try await lab.fleet.swarm(of: wanted.name)
+            let control = try await lab.fleet.engines.swarm(of: wanted.name)
             return Member(machine: wanted, address: address, control: control, info: try await settledInfo(control, wanted.name))
         }
     }
@@ -176,7 +176,7 @@ struct SwarmFormation: Sendable {
         do {
             try await first.control.initialize(
                 advertise: "\(first.address):\(Self.port)", listen: "0.0.0.0:\(Self.port)", spec: spec)
-        } catch let error as APIError where spec == nil && error.message.contains("error updating cluster settings") {
+        } catch let error as APIError where spec == nil && DockerFailure(error.message) == .settingsNotApplied {
             // On a busy host, Docker's five seconds for the settings pass. The swarm exists by then, and needs none.
         } catch let error as EngineUnreachable {
             throw LabError(
@@ -192,7 +192,9 @@ struct SwarmFormation: Sendable {
     /// The short timers of a lab that is not faithful. On an emulated processor, Docker's own nodes would miss them.
     private var spec: SwarmSpec? {
         let topology = lab.topology
-        guard !topology.isFaithful, topology.orchestrator == .swarmd || topology.isLight || lab.fleet.processor != nil else {
+        guard !topology.isFaithful,
+            topology.orchestrator == .swarmd || !lab.capabilities.mayBeEmulated || lab.fleet.host.processor != nil
+        else {
             return nil
         }
         var spec = SwarmSpec()
@@ -227,7 +229,7 @@ struct SwarmFormation: Sendable {
                     token: token, managers: managers, advertise: "\(member.address):\(Self.port)",
                     listen: "0.0.0.0:\(Self.port)")
                 return lab.events(.machineDone(name, "joined as \(role)"))
-            } catch  where "\(error)".contains("will continue in the background") {
+            } catch  where DockerFailure(error) == .joinContinues {
                 // The engine responds after 20 seconds, even if the join has not finished.
                 lab.events(.machine(name, "still joining as \(role)"))
             } catch let error as APIError where error.status == 503 && attempt < Self.joinAttempts {

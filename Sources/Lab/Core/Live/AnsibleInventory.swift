@@ -15,10 +15,10 @@ public struct AnsibleInventory: Sendable {
 
     /// The machines of a lab, with their present roles and their groups. One that is off is listed, so that a play fails instead of skipping it.
     public init(of lab: Workspace) async throws {
-        for machine in try await LabSnapshot.capture(lab).machines where machine.machine?.state != nil {
+        for machine in try await SwarmState.captureNodes(lab).machines where machine.machine?.state != nil {
             add(
                 machine.name, role: machine.node?.role ?? machine.role, group: lab.topology.machine(machine.name)?.group,
-                try await lab.fleet.sshConfiguration(of: machine.name))
+                try await lab.fleet.shells.sshConfiguration(of: machine.name))
         }
     }
 

@@ -46,7 +46,7 @@ public struct FanOut: Sendable {
             let start = Instant.now
             do {
                 let result = try await OutputLimit(bytes: OutputLimit.standard).run({ _, _ in }) {
-                    try await fleet.run(command, on: machine, input: nil, timeout: timeout, output: $0)
+                    try await fleet.shells.run(command, on: machine, input: nil, timeout: timeout, output: $0)
                 }
                 (answer.exit, answer.stdout, answer.stderr) = (result.status, result.text, result.errorText)
             } catch {
@@ -62,7 +62,7 @@ public struct FanOut: Sendable {
         let lines = Mutex<[Processes.OutputStream: LineSplitter]>([:])
         let line = line
         do {
-            let status = try await fleet.stream(command, on: machine, timeout: timeout) { stream, data in
+            let status = try await fleet.shells.stream(command, on: machine, timeout: timeout) { stream, data in
                 // The lock keeps the lines of a machine in order.
                 lines.withLock {
                     $0[stream, default: LineSplitter()].append(ByteBuffer(bytes: data))

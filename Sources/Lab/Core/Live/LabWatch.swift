@@ -19,8 +19,8 @@ public struct LabWatch: Sendable {
     private static let restlessness = Duration.seconds(2)
 
     /// Calls `publish` with every new state until the task is cancelled.
-    public func run(_ publish: (LiveLab) async -> Void) async throws {
-        var view = LiveLab(lab.topology)
+    public func run(_ publish: (SwarmState) async -> Void) async throws {
+        var view = SwarmState(lab.topology)
         let bell = Bell()
         var listeners: [String: Task<Void, Never>] = [:]
         defer { for listener in listeners.values { listener.cancel() } }
@@ -54,7 +54,7 @@ public struct LabWatch: Sendable {
                 }
                 view = new
                 let rest = start.elapsed * 5
-                pausedUntil = .now + (lab.topology.isLight ? min(rest, Self.pause) : rest)
+                pausedUntil = .now + (lab.capabilities.mayBeEmulated ? rest : min(rest, Self.pause))
                 let isRestless = view.isChanging || start - lastChange < Self.restlessness
                 nextSwarm =
                     start + (isRestless ? max(.milliseconds(250), start.elapsed * 10) : Self.maxSilence)
@@ -67,7 +67,7 @@ public struct LabWatch: Sendable {
         }
     }
 
-    private func update(_ view: inout LiveLab) async throws {
+    private func update(_ view: inout SwarmState) async throws {
         let present = try await lab.machines()
         for index in view.machines.indices {
             view.machines[index].machine = present.first { $0.name == view.machines[index].name }
@@ -75,8 +75,8 @@ public struct LabWatch: Sendable {
     }
 
     /// Returns the view with the present swarm; nil if a machine starts or stops while the managers keep it waiting.
-    private func withSwarm(_ view: LiveLab, _ running: [String]) async throws -> LiveLab? {
-        try await withThrowingTaskGroup(of: LiveLab?.self) { group in
+    private func withSwarm(_ view: SwarmState, _ running: [String]) async throws -> SwarmState? {
+        try await withThrowingTaskGroup(of: SwarmState?.self) { group in
             group.addTask {
                 var view = view
                 await updateSwarm(&view, running)
@@ -96,17 +96,17 @@ public struct LabWatch: Sendable {
     }
 
     /// Reads the swarm from the first manager that answers. Without one, keeps the last known objects.
-    private func updateSwarm(_ view: inout LiveLab, _ running: [String]) async {
+    private func updateSwarm(_ view: inout SwarmState, _ running: [String]) async {
         let managers = view.machines.filter { $0.role == .manager }.map(\.name)
         // Of several swarms, that of the first machine is probably the one that a lesson is about.
         let first = running.prefix(1).filter { name in view.machines.contains { $0.name == name && $0.node == nil } }
         let others = running.filter { !first.contains($0) }
         let order = first + others.filter(managers.contains) + others.filter { !managers.contains($0) }
-        var state = running.isEmpty ? view.swarm : LiveLab.Swarm.none
+        var state = running.isEmpty ? view.status : SwarmState.Status.none
         if running.isEmpty, view.machines.contains(where: { $0.node != nil }) { state = .unreachable }
         for name in order {
             do {
-                let swarm = try await lab.fleet.swarm(of: name)
+                let swarm = try await lab.fleet.engines.swarm(of: name)
                 // A manager that hangs accepts requests, and never answers.
                 let (nodes, services, tasks) = try await withTimeout(.seconds(15)) {
                     async let nodes = swarm.nodes()
@@ -116,31 +116,31 @@ public struct LabWatch: Sendable {
                 }
                 view.assign(nodes)
                 view.services = services.sorted { ($0.spec.name ?? "") < ($1.spec.name ?? "") }
-                view.tasks = LiveLab.current(tasks).sorted { $0.id < $1.id }
-                view.swarm = .ready
+                view.tasks = SwarmState.current(tasks).sorted { $0.id < $1.id }
+                view.status = .ready
                 return await findOtherSwarms(&view, running)
-            } catch  where "\(error)".contains("does not have a leader") {
+            } catch  where DockerFailure(error) == .noLeader {
                 state = .withoutQuorum
-            } catch  where "\(error)".contains("Worker nodes can't be used") || "\(error)".contains("needs to be unlocked") {
+            } catch  where [.worker, .locked].contains(DockerFailure(error)) {
                 if state == .none { state = .unreachable }
             } catch is APIError {
                 // The machine is in no swarm.
             } catch {
                 // The machine may be starting, or a manager that is cut off.
-                if state == .none, managers.contains(name), view.swarm != .none { state = .unreachable }
+                if state == .none, managers.contains(name), view.status != .none { state = .unreachable }
             }
         }
         if state == .none {
             view.assign([])
             (view.services, view.tasks) = ([], [])
         }
-        view.swarm = state
+        view.status = state
     }
 
     /// Notes the state of machines that the swarm does not know, because they may have one of their own.
-    private func findOtherSwarms(_ view: inout LiveLab, _ running: [String]) async {
+    private func findOtherSwarms(_ view: inout SwarmState, _ running: [String]) async {
         let outside = view.machines.filter { $0.node == nil && running.contains($0.name) }.map(\.name)
-        let states = await SwarmView.ask(outside, of: lab.fleet) { client in
+        let states = await lab.fleet.engines.ask(outside) { client in
             try await withTimeout(.seconds(1)) { try await client.availability() ?? "" }
         }
         for index in view.machines.indices { view.machines[index].swarm = states[view.machines[index].name] }
@@ -149,7 +149,7 @@ public struct LabWatch: Sendable {
     private func listen(to machine: String, _ bell: Bell) -> Task<Void, Never> {
         Task { [lab] in
             while !Task.isCancelled {
-                try? await lab.fleet.swarm(of: machine).follow { bell.ring() }
+                try? await lab.fleet.engines.swarm(of: machine).follow { bell.ring() }
                 bell.ring()
                 try? await Time.sleep(for: .seconds(1))
             }

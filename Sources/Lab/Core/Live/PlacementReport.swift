@@ -27,11 +27,11 @@ public struct PlacementReport: Sendable, Equatable, Encodable {
     public static func all(ofService service: String, in lab: Workspace, language: String) async throws -> [PlacementReport] {
         guard lab.topology.allowsHelp else { throw LabError(PlacementWording.notInExam[language]) }
         guard lab.topology.orchestrator == .swarmd else { throw LabError(PlacementWording.notWithDocker[language]) }
-        let machines = try await LabSnapshot.capture(lab).machines
+        let machines = try await SwarmState.captureNodes(lab).machines
         guard let leader = machines.first(where: { $0.node?.isLeader == true }) else {
             throw LabError(PlacementWording.noLeader[language])
         }
-        let swarm = try await lab.fleet.swarm(of: leader.name)
+        let swarm = try await lab.fleet.engines.swarm(of: leader.name)
         let (_, services, tasks) = try await swarm.nodesServicesAndTasks()
         guard let found = services.first(where: { $0.spec.name == service || $0.id == service }) else {
             throw LabError(PlacementWording.noService(service, among: services.compactMap(\.spec.name))[language])
@@ -39,7 +39,7 @@ public struct PlacementReport: Sendable, Equatable, Encodable {
         let placements = try await swarm.placements(ofService: found.id)
         let placementsByTask = Dictionary(placements.map { ($0.taskID, $0) }) { $1 }
         let hostnames = Dictionary(machines.compactMap(\.node).map { ($0.id, $0.hostname) }) { $1 }
-        let current = LiveLab.current(tasks.filter { $0.serviceID == found.id })
+        let current = SwarmState.current(tasks.filter { $0.serviceID == found.id })
         let named = current.map { task in
             let slot = task.slot.flatMap { $0 > 0 ? "\($0)" : nil } ?? hostnames[task.nodeID ?? ""] ?? task.id
             return (task: task, name: "\(found.spec.name ?? found.id).\(slot)")

@@ -24,19 +24,19 @@ public struct RoleChange: Sendable {
     }
 
     private func change(_ machine: String) async throws -> String {
-        let snapshot = try await LabSnapshot.capture(lab)
-        guard let node = snapshot.machines.first(where: { $0.name == machine })?.node else {
+        let observed = try await SwarmState.captureNodes(lab)
+        guard let node = observed.machines.first(where: { $0.name == machine })?.node else {
             throw LabError(
                 "machine \"\(machine)\" is not a node of the swarm of lab \"\(lab.name)\" (\(lab.command("status")))"
             )
         }
         if node.role == role { return "Node \(machine) is already a \(role.rawValue)." }
         // Prefer another manager: a manager that demotes itself cannot send the response.
-        let managers = snapshot.machines.filter { $0.node?.isReachableManager ?? false }
+        let managers = observed.machines.filter { $0.node?.isReachableManager ?? false }
         guard let manager = managers.first(where: { $0.name != machine }) ?? managers.first else {
             throw LabError("no manager of lab \"\(lab.name)\" responds (\(lab.command("status")))")
         }
-        let control = try await lab.fleet.swarm(of: manager.name)
+        let control = try await lab.fleet.engines.swarm(of: manager.name)
         try await control.updateNode(node.id) { [role] in $0.role = role.rawValue }
         var polling = Polling(within: timeout, every: .milliseconds(500))
         repeat {

@@ -23,7 +23,7 @@ public struct ServerWatch: Sendable {
         let names = lab.topology.machines.filter { $0.role == .none }.map(\.name)
         while !names.isEmpty {
             let machines = try await lab.machines().filter { names.contains($0.name) && $0.state == .running && !$0.isHeld }
-            let states = await SwarmView.ask(machines.map(\.name), of: lab.fleet) { try await $0.info().localNodeState }
+            let states = await lab.fleet.engines.ask(machines.map(\.name)) { try await $0.info().localNodeState }
             var servers: [Server] = []
             for machine in machines where states[machine.name] != "active" { servers += await self.servers(on: machine) }
             await report(servers)
@@ -33,7 +33,7 @@ public struct ServerWatch: Sendable {
 
     private func servers(on machine: FleetMachine) async -> [Server] {
         let command = "grep -hs ' 0A ' /proc/net/tcp /proc/net/tcp6 | head -n 1000"
-        let result = try? await lab.fleet.run(command, on: machine.name, input: nil, timeout: .seconds(30)) { _, _ in }
+        let result = try? await lab.fleet.shells.run(command, on: machine.name, input: nil, timeout: .seconds(30)) { _, _ in }
         guard let address = machine.address else { return [] }
         return Self.ports(in: result?.text ?? "").map { Server(machine: machine.name, address: address, port: $0) }
     }

@@ -6,12 +6,12 @@ extension Workspace {
     package func roles() async throws -> [String: TopologyMachine.Role] {
         let present = try await machines()
         if let first = present.first(where: { $0.state == .running && topology.machine($0.name)?.role == .manager }),
-            let nodes = await SwarmView.ask([first.name], of: fleet, { try await $0.nodes() })[first.name],
+            let nodes = await fleet.engines.ask([first.name], { try await $0.nodes() })[first.name],
             let roles = Self.roles(of: nodes, among: present.map(\.name))
         {
             return roles
         }
-        return try await LabSnapshot.capture(self).machines.reduce(into: [:]) { $0[$1.name] = $1.node?.role }
+        return try await SwarmState.captureNodes(self).machines.reduce(into: [:]) { $0[$1.name] = $1.node?.role }
     }
 
     /// Returns nil if the host names do not tell the machines, for example after one has joined a second time.

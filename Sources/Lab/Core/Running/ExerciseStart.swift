@@ -3,21 +3,23 @@ import LabFile
 
 /// The state of the machines before an exercise, to which an ``ExerciseTest`` returns.
 ///
-/// Commands that only change the swarm's objects and the user's files are taken back in place. All others need the ``LabHistory``.
+/// Commands that only change the swarm's objects and the user's files are taken back in place. All others need an undo.
 struct ExerciseStart {
     /// Has the shell session of the present machines.
-    private(set) var runner: StepRunner
-    private(set) var values: [String: String]
+    private(set) var context: StepContext
     /// The number of the exercise's step.
     let number: Int
     private var hasCheckpoint = false
     /// The machine that has saved its objects and files for the current attempt.
     private var savedOn: String?
 
-    private var lab: Workspace { runner.lab }
+    var runner: StepRunner { context.runner }
+    var values: [String: String] { context.values }
+    private var lab: Workspace { context.lab }
 
-    init(number: Int, runner: StepRunner, values: [String: String]) {
-        (self.number, self.runner, self.values) = (number, runner, values)
+    init(number: Int, context: StepContext) {
+        self.number = number
+        self.context = context
     }
 
     /// - Throws: ``StepError``, or `CancellationError`.
@@ -29,9 +31,8 @@ struct ExerciseStart {
 
     /// - Throws: ``StepError``, or `CancellationError`.
     func saveMachines() async throws {
-        do { try await LabHistory(lab, for: .lesson).save(at: runner.position(after: number - 1, values)) } catch {
-            try Task.checkCancellation()
-            throw StepError(description: "cannot create the checkpoint before the step: \(error)")
+        try await StepError.wrapping("cannot create the checkpoint before the step") {
+            try await UndoPoints(lab).save(at: context.progress(after: number - 1))
         }
     }
 
@@ -59,20 +60,17 @@ struct ExerciseStart {
     /// - Throws: ``StepError``, or `CancellationError`.
     mutating func undo(fallsBack: Bool = true) async throws {
         if runner.isOver { throw StepError(description: "the run timed out") }
-        do {
-            let position = try await LabHistory(lab.quiet, for: .lesson).undo(toStep: number, fallsBack: fallsBack)
-            let session = try HostSession(of: lab, content: position.session)
-            runner = StepRunner(lab: lab, session: session, deadline: runner.deadline, writer: runner.writer)
-            values = lab.values(at: position)
-        } catch {
-            try Task.checkCancellation()
-            throw StepError(description: "cannot return to the start of the exercise: \(error)")
+        context = try await StepError.wrapping("cannot return to the start of the exercise") {
+            let arrival = try await LabBuilder(lab.quiet).reach(.step(number - 1), from: .undoPoint(fallsBack: fallsBack))
+            var restored = try StepContext(of: lab, at: arrival.progress, deadline: runner.deadline)
+            restored.runner.writer = runner.writer
+            return restored
         }
     }
 
     private func ask(_ machine: String, to verb: String) async -> Bool {
         let result = try? await OutputLimit(bytes: StepRunner.maxOutput).run({ _, _ in }) { [lab] in
-            try await lab.fleet.run(
+            try await lab.fleet.shells.run(
                 "python3 -I - \(verb)", on: machine, input: Data(PackageResources.exercise_start_py), timeout: .seconds(60),
                 output: $0)
         }

@@ -179,12 +179,12 @@ struct ExerciseTest {
     ///
     /// - Returns: what is still missing, and the longest time without a change.
     private func watch(within limit: Duration, calm: Duration) async throws -> (unmet: UnmetCheck?, calm: Duration) {
-        var (last, sample) = (UnmetCheck?.none, SwarmSample?.none)
+        var (last, sample) = (UnmetCheck?.none, SwarmState?.none)
         var (since, longest) = (Instant.now, Duration.zero)
         _ = try await poll(within: limit) { unmet in
             defer { last = unmet }
             guard let unmet else { return nil }
-            let new = await SwarmSample(of: lab)
+            let new = await SwarmState(fromManagerOf: lab)
             if unmet.message != last?.message || new?.tasks != sample?.tasks || new?.isBusy == true { since = .now }
             (sample, longest) = (new, max(longest, since.elapsed))
             return since.elapsed < calm ? unmet.reason : nil
@@ -208,7 +208,9 @@ struct ExerciseTest {
             return
         }
         // Virtual machines rewind quickly.
-        if lab.topology.isLight, try await repairAndBreak(), await start.isUnchanged(), try await showsFirstMessage() { return }
+        if !lab.capabilities.savesMemory, try await repairAndBreak(), await start.isUnchanged(), try await showsFirstMessage() {
+            return
+        }
         try await start.undo()
     }
 
@@ -219,7 +221,7 @@ struct ExerciseTest {
             guard let unmet, unmet.message == firstMessage else { return waiting }
             // The tasks of a puzzle may fail for ever, and so never come to rest.
             guard solution.puzzle == nil else { return nil }
-            return await SwarmSample(of: lab)?.isBusy == true ? waiting : nil
+            return await SwarmState(fromManagerOf: lab)?.isBusy == true ? waiting : nil
         }
         return difference == nil
     }

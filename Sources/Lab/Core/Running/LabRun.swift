@@ -7,8 +7,8 @@ import MachineHost
 /// Runs the steps of a lab. Brings the lab up first if necessary, and takes it down afterwards unless it was up before.
 public struct LabRun: Sendable {
     public struct Options: Sendable {
-        public var runner: LabRunner.Options
-        public var up: LabUp.Options
+        public var runner: ScenarioRun.Options
+        public var up: BuildOptions
         /// Leaves the lab up. Always true for runs that create checkpoints.
         public var keepsLab: Bool
         /// Rewinds to this checkpoint and runs only the steps after it.
@@ -17,7 +17,7 @@ public struct LabRun: Sendable {
         public var isInPlace = false
 
         public init(
-            runner: LabRunner.Options = .init(), up: LabUp.Options = .init(), keepsLab: Bool = false, from: String? = nil
+            runner: ScenarioRun.Options = .init(), up: BuildOptions = .init(), keepsLab: Bool = false, from: String? = nil
         ) {
             self.runner = runner
             self.up = up
@@ -47,29 +47,11 @@ public struct LabRun: Sendable {
         try await fetchEngines()
         await lab.store.endRun(of: lab.name)
         let wasUp = try lab.store.load(lab.name) != nil
-        var lab = lab
-        lab.isTemporary = !wasUp && !options.keepsLab && !options.up.keepsOnFailure && !options.runner.failures.savesMachines
-        lab.isNew = !wasUp
-        lab.keepsMachines = wasUp && !options.isInPlace
-        var runner = options.runner
-        var history = LabHistory(lab, for: .tests)
-        history.timeout = options.up.timeout
-        if wasUp { try await LabReset(lab).forgetRestartPoint() }
-        if let from = options.from {
-            runner.from = try await history.resume(from: from)
-            try LabReset(lab).record(hasRunTests: false)
-        } else {
-            try await checkStepsCanCreate()
-            let summary = try await LabStart(lab, options: options.up).run()
-            if !wasUp || !summary.isNothing { lab.events(.note("Lab \"\(lab.name)\" is up")) }
-            // This run starts from another state than the last one.
-            if options.runner.createsCheckpoints { try await history.removeCheckpoints(after: -1) }
-            let isTest = runner.command != nil || !runner.scripts.isEmpty
-            if isTest, wasUp || options.keepsLab { try await LabReset(lab).prepareBeforeSteps() }
-        }
+        let lab = lab.within(RunScope(ownership(wasUp: wasUp)))
+        let start = try await prepare(lab, wasUp: wasUp)
         var report: RunReport
         do {
-            report = try await LabRunner(lab, options: runner).run()
+            report = try await ScenarioRun(lab, options: options.runner).run(from: start, checkpoint: options.from ?? "")
             report.engineVersion = lab.topology.engine?.description
             report.system = lab.topology.system?.description
             try finished(report)
@@ -81,6 +63,44 @@ public struct LabRun: Sendable {
         let keepsFailure = options.runner.failures.savesMachines && report.results.contains(where: \.hasFailed)
         try await takeDown(wasUp, keeps: hasSaved || (keepsFailure && !report.interrupted))
         return report
+    }
+
+    private func ownership(wasUp: Bool) -> RunScope.Ownership {
+        if wasUp { return options.isInPlace ? .owned : .borrowed }
+        let mayStay = options.keepsLab || options.up.keepsOnFailure || options.runner.failures.savesMachines
+        return mayStay ? .owned : .temporary
+    }
+
+    /// Brings the lab to the position from which the steps run.
+    private func prepare(_ lab: Workspace, wasUp: Bool) async throws -> Arrival {
+        let snapshots = SnapshotManager(lab.quiet)
+        let builder = LabBuilder(lab, options: options.up)
+        if wasUp { try await snapshots.prune(for: .newRun) }
+        if let name = options.from {
+            let checkpoint = try snapshots.find(name)
+            return try adopt(await builder.reach(.step(checkpoint.progress?.step ?? 0), from: .checkpoint(checkpoint)))
+        }
+        try await checkStepsCanCreate()
+        var start = try await builder.reach(.start)
+        if !wasUp || !start.summary.isNothing { lab.events(.note("Lab \"\(lab.name)\" is up")) }
+        if options.runner.createsCheckpoints {
+            try await snapshots.prune(for: .newSeries)
+            start = try adopt(start)
+        }
+        // The resets of later runs return here, and repeat their own steps.
+        let hasTests = options.runner.command != nil || !options.runner.scripts.isEmpty
+        if hasTests, wasUp || options.keepsLab, !lab.topology.steps.isEmpty, lab.capabilities.savesMemory {
+            try await ResetPoints(lab).save(start)
+        }
+        return start
+    }
+
+    /// Accepts a state that the user has chosen as the start, whatever tests have done to it.
+    private func adopt(_ arrival: Arrival) throws -> Arrival {
+        try lab.record(.baselineAdopted)
+        var arrival = arrival
+        arrival.drift = min(arrival.drift, .steps)
+        return arrival
     }
 
     /// Refuses a pattern that selects no step, before anything is created.
@@ -107,7 +127,7 @@ public struct LabRun: Sendable {
     /// Detects machines left over from an earlier run, because the steps that create them would fail.
     private func checkStepsCanCreate() async throws {
         let made = Set(lab.topology.machines.filter { $0.creation == .steps }.map(\.name))
-        let present = try await lab.fleet.machines().map(\.name).filter(made.contains)
+        let present = try await lab.fleet.lifecycle.machines().map(\.name).filter(made.contains)
         guard let first = present.first, lab.store.owner(of: first) == lab.name else { return }
         throw LabError(
             "the steps create machine \"\(first)\", which already exists from an earlier run; take the lab down first (\(lab.command("down")))"
@@ -133,13 +153,13 @@ public struct LabRun: Sendable {
     /// Finds out before anything is created whether the engines of upgrades can be had. A step may still write a file.
     private func fetchEngines() async throws {
         for case .upgrade(let upgrade) in lab.topology.steps.map(\.action) where upgrade.engine.path == nil {
-            try await lab.fleet.fetch(upgrade.engine) { lab.events(.note($0)) }
+            try await lab.fleet.software.fetch(upgrade.engine) { lab.events(.note($0)) }
         }
     }
 
     /// Refuses steps that containers cannot do.
     private func checkContainers() throws {
-        guard lab.topology.isLight else { return }
+        guard !lab.capabilities.hasOwnKernel else { return }
         let conflicts = lab.topology.steps.lazy.compactMap { step in
             step.action.conflictWithContainers.map { ("step \"\(step.name)\"", $0) }
         }
@@ -151,7 +171,7 @@ public struct LabRun: Sendable {
         // Steps can form the swarm, and change its managers.
         if wasUp || options.keepsLab || keeps {
             await DockerContext.update(for: lab)
-            if let notice = lab.fleet.standInNotice(about: lab.topology.machines.map(\.name)) { lab.events(.note(notice)) }
+            if let notice = lab.fleet.images.standInNotice(about: lab.topology.machines.map(\.name)) { lab.events(.note(notice)) }
         }
         if wasUp { return lab.events(.note("Lab \"\(lab.name)\" was up before, so it stays up")) }
         if options.keepsLab || keeps {

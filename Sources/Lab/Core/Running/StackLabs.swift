@@ -16,7 +16,7 @@ package struct StackLabs: Sendable {
     package var events: LabEvents
     package var keepsSwarm = false
     package var flags = LabSettings.Flags()
-    package var up = LabUp.Options()
+    package var up = BuildOptions()
 
     package init(
         root: MachineStore, instance: String?, fleet: @escaping @Sendable (MachineStore) async throws -> any Fleet,
@@ -56,13 +56,10 @@ package struct StackLabs: Sendable {
         let lab = opened.lab
         let status: StackStatus
         do {
-            let topology = lab.topology
-            await events(
-                .note(topology.orchestrator.timingNote(on: lab.fleet, isFaithful: topology.isFaithful, isLight: topology.isLight))
-            )
+            await events(.note(lab.timingNote()))
             try await lab.checkFileServers(of: stack)
             let built = try await ImageBuild(events: events).run(stack)
-            _ = try await LabStart(lab, options: up).run()
+            try await LabBuilder(lab, options: up).reach(.start)
             status =
                 if lab.isTemporary {
                     try await StackDeployment(lab, stack: built, timeout: timeout).run()
@@ -96,8 +93,8 @@ package struct StackLabs: Sendable {
             let kept = try store.load(outline.name)
             let found = LabLocator.Found(
                 topology: outline.topology, file: file.absoluteURL, source: try outline.source(), warnings: [], isGenerated: true)
-            var lab = try await Workspace(found, flags: flags, fleet: fleet, store: store, events: events)
-            lab.isTemporary = !keepsSwarm && kept == nil
+            let lab = try await Workspace(found, flags: flags, fleet: fleet, store: store, events: events)
+                .within(RunScope(keepsSwarm || kept != nil ? .owned : .temporary))
             return StackLab(lab: lab, wasUp: kept != nil, lock: lock)
         } catch {
             lock.release()

@@ -47,15 +47,13 @@ public struct TestCommand: Sendable {
     ///
     /// - Parameter position: the end of the steps.
     /// - Throws: ``StepError``, or `CancellationError`.
-    func run(on lab: Workspace, at position: Checkpoint.Progress, until deadline: Instant?) async throws -> (
+    func run(on lab: Workspace, at position: ScenarioProgress, until deadline: Instant?) async throws -> (
         status: Int32, verdict: StepResult.Verdict
     ) {
         do {
-            let machines = try await lab.machines()
+            let addresses = MachineAddresses(of: try await lab.machines())
             let run = CommandRun(
-                addresses: machines.reduce(into: [:]) { $0[$1.name] = $1.reservedAddress },
-                subnet: machines.lazy.compactMap(\.subnet).first, keepsMachines: lab.keepsMachines)
-            try await LabReset(lab).prepare(at: position)
+                id: lab.scope.id, addresses: addresses.byMachine, subnet: addresses.subnet, ownership: lab.scope.ownership)
             try lab.store.begin(run, of: lab.name)
             let environment = try await CommandEnvironment(lab: lab, run: run, position: position).variables()
             lab.events(.note("$ \(text)"))

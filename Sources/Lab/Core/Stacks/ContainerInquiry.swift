@@ -42,7 +42,7 @@ package struct ContainerInquiry: Sendable {
         let containers = byContainer.keys.compactMap(\.self).sorted()
         guard !containers.isEmpty else { return [:] }
         let command = script.text(with: containers)
-        let result = try? await lab.fleet.run(command, on: machine, input: nil, timeout: timeout) { _, _ in }
+        let result = try? await lab.fleet.shells.run(command, on: machine, input: nil, timeout: timeout) { _, _ in }
         var answers: [String: String] = [:]
         for line in result?.text.nonEmptyLines ?? [] {
             let words = line.split(separator: " ").map(String.init)

@@ -14,14 +14,14 @@ package struct HealthStops: Sendable {
     package init() {}
 
     /// Returns true if ``marking(_:asking:)`` has to ask a node.
-    package func hasQuestions(about sample: SwarmSample) -> Bool { !unknownTasks(in: sample).isEmpty }
+    package func hasQuestions(about sample: SwarmState) -> Bool { !unknownTasks(in: sample).isEmpty }
 
-    private func unknownTasks(in sample: SwarmSample) -> [SwarmTask] {
+    private func unknownTasks(in sample: SwarmState) -> [SwarmTask] {
         sample.tasks.filter { $0.status.state == "complete" && $0.status.container?.id != nil && wasUnhealthy[$0.id] == nil }
     }
 
     /// Returns the sample with such tasks as failed ones.
-    package mutating func marking(_ sample: SwarmSample, asking inquiry: ContainerInquiry) async -> SwarmSample {
+    package mutating func marking(_ sample: SwarmState, asking inquiry: ContainerInquiry) async -> SwarmState {
         let unknown = unknownTasks(in: sample)
         let script = ShellScript(PackageResources.container_health_sh)
         let answers = await inquiry.answers(of: script, about: unknown, within: .seconds(15))
@@ -38,7 +38,7 @@ package struct HealthStops: Sendable {
             tasks[index].status.state = "failed"
             tasks[index].status.error = "unhealthy container"
         }
-        return SwarmSample(nodes: sample.nodes, services: sample.services, tasks: tasks)
+        return SwarmState(nodes: sample.nodes, services: sample.services, tasks: tasks)
     }
 
     /// Returns a machine that has not answered for one of a service's finished tasks.

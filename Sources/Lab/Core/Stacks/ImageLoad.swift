@@ -26,8 +26,10 @@ public struct ImageLoad: Sendable {
         try PrivateImages(store: store.machines, owner: lab).grant(to: machines)
         let loaded = image.unchanged(among: store.images(of: lab))
         let images =
-            if let loaded { [loaded] } else { try await image.withArchive(events) { try await fleet.loadImages($0, for: lab) } }
-        let running = try await fleet.machines().known(among: machines).filter { $0.state == .running }
+            if let loaded { [loaded] } else {
+                try await image.withArchive(events) { try await fleet.images.loadImages($0, for: lab) }
+            }
+        let running = try await fleet.lifecycle.machines().known(among: machines).filter { $0.state == .running }
         for image in images {
             try await forEachConcurrently(running.map(\.name), limit: 8) { try await refresh(image, on: $0) }
             events(.note(loaded == nil ? "Loaded \(image.name)" : "\(image.name) has not changed"))
@@ -40,7 +42,7 @@ public struct ImageLoad: Sendable {
     /// - Parameter stores: one for each store of the user. They share the images.
     public static func loadForAll(_ image: LocalImage, in stores: [ImageLoad]) async throws {
         guard let first = stores.first else { return }
-        for image in try await image.withArchive(first.events, { try await first.fleet.loadImages($0, for: nil) }) {
+        for image in try await image.withArchive(first.events, { try await first.fleet.images.loadImages($0, for: nil) }) {
             for store in stores { try await store.replaceOwn(with: image) }
             first.events(.note("Loaded \(image.name)"))
         }
@@ -49,7 +51,8 @@ public struct ImageLoad: Sendable {
     /// Lets all machines of the store use a shared image. A machine that does not answer is no reason to keep it from the others.
     private func replaceOwn(with image: LoadedImage) async throws {
         for lab in store.labs() { try store.images(of: lab.name).remove(image.name) }
-        try await forEachConcurrently(try await fleet.machines().filter { $0.state == .running }.map(\.name), limit: 8) {
+        try await forEachConcurrently(try await fleet.lifecycle.machines().filter { $0.state == .running }.map(\.name), limit: 8)
+        {
             machine in
             do { try await refresh(image, on: machine) } catch {
                 try Task.checkCancellation()
@@ -63,7 +66,7 @@ public struct ImageLoad: Sendable {
     private func refresh(_ image: LoadedImage, on machine: String) async throws {
         let names = [image.name, image.exactName, image.isOnMirror ? "" : "always"]
         let command = ShellScript(PackageResources.refresh_image_sh).text(with: names)
-        let result = try await fleet.run(command, on: machine, input: nil, timeout: .seconds(1800), output: { _, _ in })
+        let result = try await fleet.shells.run(command, on: machine, input: nil, timeout: .seconds(1800), output: { _, _ in })
         guard result.succeeded else {
             throw LabError("\(machine) cannot pull \(image.name): \(result.errorText.nonEmptyLines.last ?? "docker pull failed")")
         }

@@ -15,7 +15,7 @@ struct PublishedImages {
         for image in images where try await !lab.hasRegistry(of: image) {
             if ForeignRegistry.name(in: image) != nil { lab.events(.note("Fetching \(image) for the machines")) }
             do {
-                references[image] = try await lab.fleet.prefetch(
+                references[image] = try await lab.fleet.images.prefetch(
                     image, for: lab.name, order: lab.topology.imageOrder, access: .allLogins)
             } catch let failure as ImagePrefetch.Failure {
                 if !failure.isHubUnreachable { lab.events(.note("Cannot fetch \(image): \(failure)")) }

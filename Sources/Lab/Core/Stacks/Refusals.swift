@@ -13,7 +13,7 @@ public struct Refusals: Sendable, Equatable {
 
     /// Asks the lab's network. Finds none if that is open, or does not answer.
     public init(of lab: Workspace, since: Date) async {
-        guard let network = lab.closedNetwork, let found = try? await lab.fleet.refusals(in: network, since: since),
+        guard let network = lab.closedNetwork, let found = try? await lab.fleet.networks.refusals(in: network, since: since),
             !found.isEmpty
         else {
             return

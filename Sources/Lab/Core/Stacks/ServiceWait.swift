@@ -65,7 +65,7 @@ public struct ServiceWait {
     /// Moves the starts of old tasks back, once. The next sample decides, so that the swarm can react to a change just before the wait.
     ///
     /// A manager's timestamps cannot tell their ages: it learns late that a container has ended, and rewinds and faults move the clocks.
-    private mutating func addEarlierTime(_ sample: SwarmSample, asking inquiry: ContainerInquiry) async {
+    private mutating func addEarlierTime(_ sample: SwarmState, asking inquiry: ContainerInquiry) async {
         countsEarlierTime = false
         let limit = Int64((Date().timeIntervalSince1970 - Self.leastAge) * 1e9)
         let old = sample.tasks.filter { $0.status.state == "running" && $0.status.timestamp?.nanoseconds ?? .max < limit }
@@ -76,22 +76,25 @@ public struct ServiceWait {
     }
 
     /// Returns nil if no manager answers, and there is time to try again.
-    private mutating func sample() async throws -> SwarmSample? {
+    private mutating func sample() async throws -> SwarmState? {
         // Emulated machines need seconds for an answer.
-        let limit = min(max(deadline - .now, lab.topology.isLight ? .seconds(5) : .seconds(15)), .seconds(30))
+        let shortest = lab.capabilities.timeout(native: .seconds(5), emulated: .seconds(15))
+        let limit = min(max(deadline - .now, shortest), .seconds(30))
         do {
             if manager == nil { manager = try await lab.answeringManager(within: limit) }
-            let swarm = try await lab.fleet.swarm(of: manager ?? "")
-            return try await withTimeout(limit) { try await SwarmSample(from: swarm) }
+            let swarm = try await lab.fleet.engines.swarm(of: manager ?? "")
+            return try await withTimeout(limit) { try await SwarmState(from: swarm) }
         } catch {
             try Task.checkCancellation()
-            guard .now < deadline else { throw manager.map { LabError("the manager \($0) does not answer: \(error)") } ?? error }
+            guard .now < deadline else {
+                throw manager.map { LabError("the manager \($0) does not answer", cause: error) } ?? error
+            }
             manager = nil
             return nil
         }
     }
 
-    private mutating func judge(_ sample: SwarmSample, machines: [FleetMachine]) -> StackStatus {
+    private mutating func judge(_ sample: SwarmState, machines: [FleetMachine]) -> StackStatus {
         // Managers take up to 15 s to notice a power failure.
         let off = machines.filter { $0.state == .stopped }.map(\.name)
         let (now, lost) = (Instant.now, Set(sample.nodes.filter { !$0.isReady || off.contains($0.hostname) }.map(\.id)))
@@ -128,7 +131,7 @@ public struct ServiceWait {
 
     /// Asks each node for the image of each task whose name was loaded. Nodes prefer a published image of the same name.
     private func withBuildsChecked(
-        _ status: StackStatus, _ sample: SwarmSample, asking inquiry: ContainerInquiry
+        _ status: StackStatus, _ sample: SwarmState, asking inquiry: ContainerInquiry
     ) async throws -> StackStatus {
         var status = status
         for (index, judged) in status.services.enumerated() where judged.isComplete {
@@ -151,7 +154,7 @@ public struct ServiceWait {
         return status
     }
 
-    private func explained(_ status: StackStatus, _ sample: SwarmSample) async throws -> StackStatus {
+    private func explained(_ status: StackStatus, _ sample: SwarmState) async throws -> StackStatus {
         var status = status
         var secrets = lab.secrets()
         secrets.add(self.secrets)
@@ -171,7 +174,8 @@ public struct ServiceWait {
     }
 
     private func text(of command: String, on machine: String) async throws -> [String] {
-        try await lab.fleet.run(command, on: machine, input: nil, timeout: .seconds(60), output: { _, _ in }).text.nonEmptyLines
+        try await lab.fleet.shells.run(command, on: machine, input: nil, timeout: .seconds(60), output: { _, _ in }).text
+            .nonEmptyLines
     }
 }
 

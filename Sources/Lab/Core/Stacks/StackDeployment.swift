@@ -86,7 +86,8 @@ public struct StackDeployment: Sendable {
         let arguments = ([variables] + stack.original.texts).map { Data($0.utf8).base64EncodedString() }
         let checked = try await run(ShellScript(PackageResources.check_stack_sh).text(with: arguments), on: manager)
         // The manager does not have the files of `env_file`, which the client reads after its checks.
-        return checked.succeeded || checked.errorText.contains("no such file") ? nil : checked.errorText.nonEmptyLines.last
+        guard !checked.succeeded, DockerFailure(checked.errorText) != .fileNotFound else { return nil }
+        return checked.errorText.nonEmptyLines.last
     }
 
     private func deploy(_ stack: Stack, on manager: String, prunes: Bool) async throws {
@@ -95,10 +96,11 @@ public struct StackDeployment: Sendable {
         let deployed = try await run(ShellScript(PackageResources.deploy_stack_sh).text(with: arguments), on: manager)
         guard deployed.succeeded else {
             let hint =
-                "\nGive an external secret with --secret NAME=FILE, and a config with --config NAME=FILE. "
+                "Give an external secret with --secret NAME=FILE, and a config with --config NAME=FILE. "
                 + "If something else is missing in the new swarm: keep the swarm with --keep, create it there, and try again"
-            let isHelpful = lab.isTemporary && deployed.errorText.contains("not found")
-            throw LabError("the stack is refused: \(stack.secrets.masking(deployed.errorText.trimmed))" + (isHelpful ? hint : ""))
+            let isHelpful = lab.isTemporary && DockerFailure(deployed.errorText) == .objectNotFound
+            let reason = stack.secrets.masking(deployed.errorText.trimmed)
+            throw LabError("the stack is refused: \(reason)", code: .stackRejected, advice: isHelpful ? hint : nil)
         }
         for line in deployed.errorText.nonEmptyLines {
             // The client logs some warnings with their time and level.
@@ -107,7 +109,7 @@ public struct StackDeployment: Sendable {
     }
 
     private func run(_ script: String, on manager: String) async throws -> CommandResult {
-        try await lab.fleet.run("bash", on: manager, input: Data(script.utf8), timeout: .seconds(300), output: { _, _ in })
+        try await lab.fleet.shells.run("bash", on: manager, input: Data(script.utf8), timeout: .seconds(300), output: { _, _ in })
     }
 }
 

@@ -54,7 +54,7 @@ struct StackMounts {
     }
 
     private func onHost(_ command: String) async throws -> CommandResult {
-        try await lab.fleet.runOnHost(
+        try await lab.fleet.shells.runOnHost(
             command, directory: URL(filePath: "/"), environment: lab.environment, input: nil, timeout: .seconds(600),
             output: { _, _ in })
     }

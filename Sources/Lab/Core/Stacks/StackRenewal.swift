@@ -38,7 +38,7 @@ struct StackRenewal {
     /// Removes the services that have finished, whose next end would count as a failed update. Ends the replicas of an outdated image
     /// at once instead of one after the other; their service keeps its address, which proxies may have cached.
     private func clearWay(for prepared: Stack, on manager: String) async throws {
-        let sample = try await SwarmSample(from: lab.fleet.swarm(of: manager))
+        let sample = try await SwarmState(from: lab.fleet.engines.swarm(of: manager))
         var commands: [String] = []
         for (name, wanted) in prepared.services {
             let fullName = "\(stack.name)_\(name)"
@@ -73,6 +73,6 @@ struct StackRenewal {
     }
 
     private func run(_ command: String, on manager: String) async throws -> String {
-        try await lab.fleet.run(command, on: manager, input: nil, timeout: .seconds(60), output: { _, _ in }).text.trimmed
+        try await lab.fleet.shells.run(command, on: manager, input: nil, timeout: .seconds(60), output: { _, _ in }).text.trimmed
     }
 }

@@ -16,6 +16,8 @@ public struct StackStatus: Sendable, Equatable {
         var isStuck = false
         /// True if no node can take a task, whatever other services do.
         var isUnplaceable = false
+        /// True if nothing is known to be wrong, but the tasks do not run yet.
+        var isStillStarting = false
         /// True if all tasks are there, but have not run for long enough.
         var isOnProbation = false
         /// True if all tasks have ended as they should.
@@ -59,7 +61,7 @@ public struct StackStatus: Sendable, Equatable {
         let lastStart = all.filter(\.failures.isEmpty).flatMap { $0.running + $0.finished }.map(\.time).max() ?? 0
         self.services = all.map { $0.status(failuresSince: lastStart, now: now, watched: watched) }.sorted { $0.name < $1.name }
         guard let unplaceable = self.services.first(where: \.isUnplaceable) else { return }
-        for index in self.services.indices where self.services[index].reason?.hasPrefix("still ") == true {
+        for index in self.services.indices where self.services[index].isStillStarting {
             self.services[index].reason = "it was still starting, and may need \(unplaceable.name)"
         }
     }
@@ -169,6 +171,7 @@ private struct ServiceTasks {
             // Docker shows no error for a task that waits for an address.
             let advice = state == "new" ? "one of its networks may need a larger subnet" : "a longer timeout gives it more time"
             status.reason = "still \(state): \(advice)"
+            status.isStillStarting = true
         }
         return status
     }

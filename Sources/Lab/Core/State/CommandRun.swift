@@ -8,14 +8,16 @@ public struct CommandRun: Codable, Sendable, Equatable {
     /// The variable that gives the command's processes the ``id``.
     static let variable = "LAB_RUN"
 
-    var id = UUID().uuidString
+    var id: String
     var process = getpid()
     var session = getsid(0)
     /// The addresses of the machines, which the command's environment contains, and which a reset therefore keeps.
     var addresses: [String: String]
     var subnet: String?
-    /// The run's ``Workspace/keepsMachines``.
-    var keepsMachines: Bool?
+    /// Nil in the record that a killed run of 9c9f9315 has left.
+    var ownership: RunScope.Ownership?
+
+    public var scope: RunScope { RunScope(ownership ?? .borrowed, id: id) }
 
     /// Ends the processes that the command has started, except for daemons, which have sessions of their own.
     ///
@@ -70,6 +72,8 @@ extension LabStore {
             // A daemon of the command may still be resetting the lab.
             let lock = try? await LabLock.waiting(limit: .seconds(120), for: { try lockWithinRun(name) })
             defer { lock?.release() }
+            // The command may have rewound the lab to a state that no test had touched.
+            try? record(.drifted(.tests), for: name)
             try OwnedFolder.commandRun(runFolder(name)).remove()
         }
     }

@@ -29,7 +29,7 @@ public final class LabLock: Sendable {
         var polling = Polling(within: limit, every: .milliseconds(50))
         var attempts = 0
         while true {
-            do { return try lock() } catch let error as LabError where !polling.hasExpired {
+            do { return try lock() } catch let error as LabError where error.code == .locked && !polling.hasExpired {
                 if attempts.isMultiple(of: 10) { report(error) }
                 attempts += 1
                 guard try await polling.next() else { throw error }
@@ -56,7 +56,7 @@ public final class LabLock: Sendable {
             guard try lock.tryLock(isShared: isShared) else {
                 let owner = (try? String(contentsOf: file, encoding: .utf8))?.trimmed ?? ""
                 let process = owner.isEmpty ? "" : " (process \(owner))"
-                throw LabError("another lab command is using lab \"\(lab)\"\(process); wait until it ends")
+                throw LabError("another lab command is using lab \"\(lab)\"\(process); wait until it ends", code: .locked)
             }
             // Otherwise the previous owner has removed the file after it was opened here.
             if lock.isAtItsPath { return lock }

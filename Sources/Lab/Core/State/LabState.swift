@@ -1,125 +1,77 @@
 import Foundation
 import LabFile
 
-/// The saved state of a lab that is up, in `<store>/labs/NAME.json`.
+/// The stored state of a lab that is up, in `<store>/labs/NAME.json`. It changes only through ``apply(_:)``.
 public struct LabState: Codable, Sendable, Equatable {
-    public var name: String
-    public var file: String
+    public enum Phase: String, Codable, Sendable {
+        /// The lab is coming up or rewinding, or that was interrupted. `lab up` repairs it.
+        case incomplete
+        case up
+        /// The machines are moving into the cache or out of it. After an interruption, they can only be removed.
+        case inTransit
+    }
+
+    public enum Lifetime: String, Codable, Sendable {
+        case kept
+        /// The command that has created the lab removes it at its end. If it is killed, the next one does.
+        case temporary
+    }
+
+    /// The version of this file's format. Version 1 has no such key: see ``StoredLabState``.
+    static let currentFormat = 2
+
+    private(set) var format = currentFormat
+    public let name: String
+    public private(set) var file: String
     /// The text of the lab file when the lab came up, in case the file disappears.
-    public var source: String
-    public var settings: LabSettings
-    /// True if a test command or a script has had the machines.
-    var hasRunTests = false
-    /// The machines that `lab down` removes. Recorded before they are created.
-    public var machines: [String]
-    public var created: Date
-    /// False during `lab up`, and after an interrupted one.
-    public var isComplete: Bool
-    /// True if the run that has created the lab removes it at its end. If it is killed, the next run does.
-    public var isTemporary = false
-    /// In order of creation, including incomplete ones.
-    public var checkpoints: [Checkpoint]
+    public private(set) var source: String
+    public private(set) var settings = LabSettings()
+    /// The machines that `lab down` removes.
+    public private(set) var machines: [String] = []
+    public private(set) var created = Date()
+    public private(set) var phase = Phase.incomplete
+    public private(set) var lifetime = Lifetime.kept
     /// Set before the machines are suspended, and cleared after they have resumed.
-    public var suspension: Suspension?
-    /// The settings with which each machine was created, as ``MachineSettingsRecord`` describes them. Nil in files of former releases.
-    var machineSettings: [String: [String: String]]?
-    /// The machines whose own scripts have not run yet. Recorded before they are created.
-    var unprovisioned: [String] = []
+    public private(set) var suspension: Suspension?
+    /// The settings with which each machine was created, as ``MachineSettingsRecord`` describes them. Nil in migrated files.
+    private(set) var machineSettings: [String: [String: String]]?
+    /// The machines whose own scripts have not run yet.
+    private(set) var unprovisioned: [String] = []
     /// Nil until the machines can log in to each other.
-    var logins: LoginKey?
-    /// The machines, and then each finished step of the set-up.
-    var stages: [SetupStage] = []
-    /// True while the machines move into the cache or out of it. After an interruption, they can only be removed.
-    var isInTransit = false
-
-    public init(
-        name: String, file: String, source: String, settings: LabSettings = LabSettings(),
-        machines: [String] = [], created: Date = Date(), isComplete: Bool = false, checkpoints: [Checkpoint] = [],
-        suspension: Suspension? = nil
-    ) {
-        self.name = name
-        self.file = file
-        self.source = source
-        self.settings = settings
-        self.machines = machines
-        self.created = created
-        self.isComplete = isComplete
-        self.checkpoints = checkpoints
-        self.suspension = suspension
-    }
-
-    /// Accepts files of older versions, which have fewer keys.
-    public init(from decoder: any Decoder) throws {
-        let values = try decoder.container(keyedBy: CodingKeys.self)
-        name = try values.decode(String.self, forKey: .name)
-        file = try values.decode(String.self, forKey: .file)
-        source = try values.decode(String.self, forKey: .source)
-        settings = try values.decodeIfPresent(LabSettings.self, forKey: .settings) ?? StoredLabSettings(from: decoder).migrated
-        // Without a record, a test may have changed the machines.
-        hasRunTests = try values.decodeIfPresent(Bool.self, forKey: .hasRunTests) ?? true
-        machines = try values.decode([String].self, forKey: .machines)
-        created = try values.decode(Date.self, forKey: .created)
-        isComplete = try values.decode(Bool.self, forKey: .isComplete)
-        isTemporary = try values.decodeIfPresent(Bool.self, forKey: .isTemporary) ?? false
-        checkpoints = try values.decodeIfPresent([Checkpoint].self, forKey: .checkpoints) ?? []
-        suspension = try values.decodeIfPresent(Suspension.self, forKey: .suspension)
-        machineSettings = try values.decodeIfPresent([String: [String: String]].self, forKey: .machineSettings)
-        unprovisioned = try values.decodeIfPresent([String].self, forKey: .unprovisioned) ?? []
-        logins = try values.decodeIfPresent(LoginKey.self, forKey: .logins)
-        stages = try values.decodeIfPresent([SetupStage].self, forKey: .stages) ?? []
-        isInTransit = try values.decodeIfPresent(Bool.self, forKey: .isInTransit) ?? false
-    }
+    private(set) var logins: LoginKey?
+    /// The steps that the machines hold now.
+    private(set) var history = History()
+    /// The records that ``history`` and the snapshots refer to.
+    private(set) var records: [StepRecord] = []
+    /// In order of creation, including incomplete ones.
+    private(set) var snapshots: [Snapshot] = []
 
     /// The key of the provisioning in ``machineSettings``.
     static let provisionKey = "provision"
 
     /// The digest of the provisioning that each machine has.
-    var provisioning: [String: String] {
-        get { machineSettings?.compactMapValues { $0[Self.provisionKey] } ?? [:] }
-        set {
-            for (machine, digest) in newValue { machineSettings?[machine]?[Self.provisionKey] = digest }
-        }
+    var provisioning: [String: String] { machineSettings?.compactMapValues { $0[Self.provisionKey] } ?? [:] }
+
+    /// The machines, and then each completed step of the set-up.
+    var chain: [StepRecord] { records.chain(endingAt: history.lastRecord) }
+
+    /// The first steps of ``chain`` that have a snapshot for the cache.
+    var cached: CachedLab {
+        let saved = Dictionary(grouping: snapshots.filter { $0.kind == .cache && $0.isComplete }, by: \.history.lastRecord)
+        let steps = Array(chain.prefix { saved[$0.id] != nil })
+        return CachedLab(steps: steps, snapshots: steps.compactMap { saved[$0.id]?.last })
     }
+
+    /// True if only the command that holds the lab's lock has a use for it.
+    public var isAbandonedIfUnlocked: Bool { lifetime == .temporary || phase == .inTransit }
+
+    /// Returns the complete snapshot with this name.
+    func snapshot(_ name: String) -> Snapshot? { snapshots.first { $0.name == name && $0.isComplete } }
 
     /// Returns true if the lab came up from this file, under any of its paths.
     func isFrom(_ other: URL) -> Bool {
         URL(filePath: file).resolvingSymlinksInPath().path == other.resolvingSymlinksInPath().path
     }
-
-    /// True if only the command that holds the lab's lock has a use for it.
-    public var isAbandonedIfUnlocked: Bool { isTemporary || isInTransit }
-
-    /// Takes the text of an edited lab file. The checkpoints of runs keep the text that their steps came from.
-    mutating func replaceSource(by text: String) {
-        guard text != source else { return }
-        for index in checkpoints.indices where checkpoints[index].progress != nil {
-            checkpoints[index].source = checkpoints[index].source ?? source
-        }
-        source = text
-    }
-
-    /// Replaces the record of completed set-up steps. Each checkpoint keeps the record that matches its machines.
-    mutating func replaceStages(by new: [SetupStage]) {
-        guard new != stages else { return }
-        for index in checkpoints.indices where !checkpoints[index].isStage {
-            checkpoints[index].stages = checkpoints[index].stages ?? stages
-        }
-        stages = new
-    }
-
-    /// Returns the stages that the machines in a checkpoint have completed.
-    func stages(in checkpoint: Checkpoint) -> [SetupStage] {
-        guard let index = stages.firstIndex(where: { $0.checkpoint == checkpoint.name }) else {
-            return checkpoint.stages ?? stages
-        }
-        return Array(stages[...index])
-    }
-
-    /// Returns the number of set-up steps that the machines in a checkpoint have completed.
-    func setupSteps(in checkpoint: Checkpoint) -> Int { stages(in: checkpoint).dropFirst().count }
-
-    /// The complete checkpoint with this name.
-    public func checkpoint(_ name: String) -> Checkpoint? { checkpoints.first { $0.name == name && $0.isComplete } }
 
     /// Reads the topology from the lab file, or from ``source`` if the file is missing, invalid or of another lab.
     public func topology() throws -> Topology {
@@ -130,14 +82,115 @@ public struct LabState: Codable, Sendable, Equatable {
     }
 }
 
-/// The key with which the machines of a lab log in to each other.
-struct LoginKey: Codable, Sendable, Equatable {
-    var privateKey: String
-    var publicKey: String
-    /// The names that the machines know.
-    var names: Set<String> = []
-    /// The IDs of these machines.
-    var machines: Set<String> = []
-    /// The time at which the last machine got them. Older checkpoints do not contain them.
-    var date = Date()
+// MARK: Transitions
+
+extension LabState {
+    mutating func apply(_ transition: LabTransition) {
+        switch transition {
+        case .upStarted(let definition): start(definition)
+        case .upFinished:
+            phase = .up
+            unprovisioned = []
+            suspension = nil
+        case .upRolledBack(let previous, let leftovers):
+            self = previous
+            add(machines: leftovers)
+        case .machineAdded(let name): add(machines: [name])
+        case .machinesDiscarded:
+            history = History()
+            expire(snapshots.map(\.name))
+        case .settingsChanged(let settings): self.settings = settings
+        case .loginsChanged(let logins): self.logins = logins
+        case .suspensionChanged(let suspension): self.suspension = suspension
+        case .provisioningStarted(let settings):
+            machineSettings = settings
+            let current = provisioning
+            for index in snapshots.indices where snapshots[index].provisioning.isEmpty {
+                snapshots[index].provisioning = current
+            }
+        case .provisioningChanged(let machine, let digest): machineSettings?[machine]?[Self.provisionKey] = digest
+        case .provisioningFinished(let machine): unprovisioned.removeAll { $0 == machine }
+        case .stepCompleted(let record): complete(record)
+        case .scenarioStopped(let scenario, let drift):
+            history.scenario = scenario
+            history.drift = drift
+        case .drifted(let drift): history.drift = max(history.drift, drift)
+        case .baselineAdopted: history.drift = min(history.drift, .steps)
+        case .snapshotStarted(let snapshot): snapshots.append(snapshot)
+        case .snapshotFinished(var snapshot, let lifetime):
+            snapshots.removeAll { $0.storedName == snapshot.storedName && !$0.isComplete }
+            expire([snapshot.name])
+            snapshot.isComplete = true
+            snapshots.append(snapshot)
+            self.lifetime = lifetime
+        case .snapshotsExpired(let names): expire(names)
+        case .snapshotRemoved(let storedName):
+            snapshots.removeAll { $0.storedName == storedName && !$0.isComplete }
+            removeUnusedRecords()
+        case .rewindStarted(let snapshot): startRewind(to: snapshot)
+        case .machinesRestored(let snapshot):
+            phase = .incomplete
+            suspension = nil
+            history = snapshot.history
+            removeUnusedRecords()
+        case .rewindFinished: phase = .up
+        case .parkingStarted: phase = .inTransit
+        case .unparkingStarted(let definition, let cached, let snapshot):
+            start(definition)
+            phase = .inTransit
+            records = cached.steps
+            snapshots = cached.snapshots
+            history = snapshot.history
+            logins = chain.last?.logins
+        }
+    }
+
+    private mutating func start(_ definition: LabTransition.Definition) {
+        file = definition.file
+        source = definition.source
+        settings = definition.settings
+        lifetime = definition.lifetime
+        machineSettings = definition.machineSettings
+        unprovisioned = definition.unprovisioned
+        add(machines: definition.machines)
+        phase = .incomplete
+    }
+
+    private mutating func add(machines names: [String]) {
+        machines += names.filter { !machines.contains($0) }
+    }
+
+    private mutating func complete(_ record: StepRecord) {
+        if let outputs = record.observed?.outputs, !outputs.isEmpty {
+            let earlier = Set(chain.map(\.id))
+            for index in records.indices where earlier.contains(records[index].id) {
+                records[index].observed?.laterOutputs.formUnion(outputs)
+            }
+        }
+        history.lastRecord = records.add(record, after: history.lastRecord)
+        // A set-up step that follows a scenario leaves that out of order.
+        if history.scenario.progress.step > 0 { history.drift = max(history.drift, .steps) }
+        history.scenario = ScenarioRecord()
+    }
+
+    /// Claims only the steps that both states have, because an interruption leaves a mix of them.
+    private mutating func startRewind(to snapshot: Snapshot) {
+        let shared = zip(chain, records.chain(endingAt: snapshot.history.lastRecord)).prefix { $0.id == $1.id }
+        history = History(lastRecord: shared.last?.0.id, drift: max(history.drift, snapshot.history.drift, .steps))
+        for (machine, digest) in snapshot.provisioning { machineSettings?[machine]?[Self.provisionKey] = digest }
+        if phase == .up { phase = .incomplete }
+    }
+
+    private mutating func expire(_ names: [String]) {
+        for index in snapshots.indices where names.contains(snapshots[index].name) { snapshots[index].isComplete = false }
+    }
+
+    private mutating func removeUnusedRecords() {
+        var used = Set(([history] + snapshots.map(\.history)).compactMap(\.lastRecord))
+        // A record follows its parent.
+        for record in records.reversed() where used.contains(record.id) {
+            if let parent = record.parent { used.insert(parent) }
+        }
+        records.removeAll { !used.contains($0.id) }
+    }
 }

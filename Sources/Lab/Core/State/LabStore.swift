@@ -32,31 +32,54 @@ public struct LabStore: Sendable {
         guard Names.isLab(name) else { return nil }
         let file = self.file(name)
         guard FileManager.default.fileExists(atPath: file.path) else { return nil }
-        let decoder = JSONDecoder()
-        decoder.dateDecodingStrategy = .iso8601
         do {
-            return try decoder.decode(LabState.self, from: Data(contentsOf: file))
+            return try Self.decode(Data(contentsOf: file))
         } catch {
-            throw LabError(
-                "cannot read the state of lab \"\(name)\" (\(file.path)): \(error)\n"
-                    + "Remove its machines with docker-machine rm, then delete that file.")
+            let advice =
+                error is NewerFormat
+                ? "Use the release of Swarmlab that has written it"
+                : "Remove its machines with docker-machine rm, then delete that file."
+            throw LabError("cannot read the state of lab \"\(name)\" (\(file.path))", cause: error, advice: advice)
         }
     }
 
+    private struct NewerFormat: Error, CustomStringConvertible {
+        let description = "its format is newer than this program"
+    }
+
+    private static func decode(_ json: Data) throws -> LabState {
+        struct Header: Decodable { let format: Int? }
+        let decoder = JSONDecoder()
+        decoder.dateDecodingStrategy = .iso8601
+        guard let format = try decoder.decode(Header.self, from: json).format else {
+            return try decoder.decode(StoredLabState.self, from: json).migrated
+        }
+        guard format <= LabState.currentFormat else { throw NewerFormat() }
+        return try decoder.decode(LabState.self, from: json)
+    }
+
+    /// Changes the state of a lab. Only a transition that brings a lab up accepts one that is down.
+    func record(_ transition: LabTransition, for name: String) throws {
+        let previous = try load(name)
+        var state: LabState
+        switch transition {
+        case .upStarted(let definition), .unparkingStarted(let definition, _, _):
+            state = previous ?? LabState(name: name, file: definition.file, source: definition.source)
+        default:
+            guard let previous else { throw notUp(name) }
+            state = previous
+        }
+        state.apply(transition)
+        if state != previous { try write(state) }
+    }
+
     /// Replaces the file atomically.
-    public func save(_ state: LabState) throws {
+    func write(_ state: LabState) throws {
         try makeFolder()
         let encoder = JSONEncoder()
         encoder.dateEncodingStrategy = .iso8601
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         try reserve(state.name).write(encoder.encode(state), to: file(state.name))
-    }
-
-    /// Changes the state of a lab that is up.
-    func update(_ name: String, _ change: (inout LabState) -> Void) throws {
-        var state = try loadUp(name)
-        change(&state)
-        try save(state)
     }
 
     func reserve(_ name: String) -> SpaceReserve { SpaceReserve(file: folder.appending(path: ".\(name).reserve")) }
@@ -68,7 +91,9 @@ public struct LabStore: Sendable {
         return state
     }
 
-    package func notUp(_ name: String) -> LabError { LabError("lab \"\(name)\" is not up (\(command("up", name)))") }
+    package func notUp(_ name: String) -> LabError {
+        LabError("lab \"\(name)\" is not up (\(command("up", name)))", code: .notUp)
+    }
 
     /// Does nothing if the lab does not exist.
     public func remove(_ name: String) throws {
@@ -76,7 +101,7 @@ public struct LabStore: Sendable {
         try PrivateImages(store: machines, owner: name).remove()
         try machines.removeUnusedPolicy(of: name)
         let timer = faultTimerFiles(name)
-        for file in [progressFile(name), pageFile(name), faultFile(name), timer.pid, timer.log, stageFolder(name)]
+        for file in [progressFile(name), pageFile(name), faultFile(name), timer.pid, timer.log, cacheFolder(name)]
         where OwnedFiles.isLabFile(file) {
             try FileManager.default.removeItem(at: file)
         }
@@ -129,8 +154,8 @@ public struct LabStore: Sendable {
         (folder.appending(path: ".\(name).faults.pid"), folder.appending(path: ".\(name).faults.log"))
     }
 
-    /// The files that go into the cache with the machines: the lab's images, in a folder for each checkpoint of a stage.
-    func stageFolder(_ name: String) -> URL { folder.appending(path: "\(name).stages") }
+    /// The files that go into the cache with the machines: the lab's images, in a folder for each snapshot.
+    func cacheFolder(_ name: String) -> URL { folder.appending(path: "\(name).stages") }
 
     func file(_ name: String) -> URL { folder.appending(path: "\(name).json") }
 

@@ -4,9 +4,9 @@ import Foundation
 public struct Suspension: Codable, Sendable, Equatable {
     public var since: Date
     /// Nil if there was no swarm with an available manager.
-    public var swarm: SwarmHealth?
+    public var swarm: RecoveryTarget?
 
-    public init(since: Date = Date(), swarm: SwarmHealth? = nil) {
+    public init(since: Date = Date(), swarm: RecoveryTarget? = nil) {
         self.since = since
         self.swarm = swarm
     }

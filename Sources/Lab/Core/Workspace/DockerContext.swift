@@ -15,7 +15,7 @@ struct DockerContext: Sendable {
 
     /// - Returns: nil if the fleet has no client.
     init?(_ lab: String, _ fleet: any Fleet, _ store: LabStore) {
-        guard let settings = fleet.dockerConfiguration else { return nil }
+        guard let settings = fleet.host.dockerConfiguration else { return nil }
         self.settings = settings
         name = "lab-\(lab)" + (store.instance.map { ".\($0)" } ?? "")
         owner = store.file(lab).path
@@ -27,7 +27,7 @@ struct DockerContext: Sendable {
     static func update(for lab: Workspace) async {
         guard let context = DockerContext(lab.name, lab.fleet, lab.store), let manager = await manager(of: lab) else { return }
         do {
-            try context.write(await lab.fleet.environment(of: manager))
+            try context.write(await lab.fleet.engines.environment(of: manager))
         } catch {
             guard !Task.isCancelled else { return }
             lab.events(
@@ -57,7 +57,7 @@ struct DockerContext: Sendable {
         let managers = Set(lab.topology.managers.map(\.name))
         for name in running.filter(managers.contains) + running.filter({ !managers.contains($0) }) {
             let fleet = lab.fleet
-            let state = try? await withTimeout(.seconds(5)) { try await fleet.swarm(of: name).availability() }
+            let state = try? await withTimeout(.seconds(5)) { try await fleet.engines.swarm(of: name).availability() }
             if state == "active/manager" { return name }
         }
         return running.first
@@ -151,6 +151,6 @@ extension Workspace {
     public func testEnvironment() async throws -> LabEnvironment {
         try await NetworkClosure(self).isolate()
         guard let manager = await DockerContext.manager(of: self) else { return environment }
-        return environment.adding(try await fleet.environment(of: manager))
+        return environment.adding(try await fleet.engines.environment(of: manager))
     }
 }

@@ -72,7 +72,7 @@ extension LabSettings {
         let isLight = flags.isLight == true
         if flags.isTest { return await .forTests(on: fleet, isLight: isLight) }
         guard isLight else { return .swarmd }
-        let kernel = await fleet.kernelSupport()
+        let kernel = await fleet.host.kernelSupport()
         guard let obstacle = kernel.obstacle(to: .swarmd), kernel.obstacle(to: .engine) == nil else { return .swarmd }
         events(.note("The lab uses Docker's Swarm mode, because \(obstacle)"))
         return .engine

@@ -11,7 +11,7 @@ extension Workspace {
             throw LabError("no machine of lab \"\(name)\" is running; start them with \(command("up"))")
         }
         let search = await ManagerSearch(among: running) { [fleet] machine in
-            _ = try await withTimeout(limit) { try await fleet.swarm(of: machine.name).nodes() }
+            _ = try await withTimeout(limit) { try await fleet.engines.swarm(of: machine.name).nodes() }
         }
         try Task.checkCancellation()
         guard let manager = search.manager else {
@@ -22,9 +22,9 @@ extension Workspace {
 
     /// Returns the services of the swarm, for a report; none if no manager answers soon.
     func services() async -> [SwarmService] {
-        let limit = Duration.seconds(topology.isLight ? 5 : 15)
+        let limit = capabilities.timeout(native: .seconds(5), emulated: .seconds(15))
         guard let manager = try? await answeringManager(within: limit) else { return [] }
-        return (try? await withTimeout(limit) { try await fleet.swarm(of: manager).services() }) ?? []
+        return (try? await withTimeout(limit) { try await fleet.engines.swarm(of: manager).services() }) ?? []
     }
 }
 

@@ -18,10 +18,12 @@ public struct NetworkClosure: Sendable {
             reportIgnoredAllowances(besides: allowed)
             try await close(members: state.machines, allowing: allowed)
         } else if let network = lab.closedNetwork {
-            try await lab.fleet.open(network: network)
+            try await lab.fleet.networks.open(network: network)
         }
         guard state.settings.allowed != lab.settings.allowed else { return }
-        try lab.store.update(lab.name) { $0.settings.allowed = lab.settings.allowed }
+        var settings = state.settings
+        settings.allowed = lab.settings.allowed
+        try lab.record(.settingsChanged(settings))
     }
 
     /// Closes the network unless `all` is allowed, and verifies that its rules are loaded. The lab stays closed afterwards.
@@ -45,10 +47,10 @@ public struct NetworkClosure: Sendable {
     public func verify() async throws {
         guard let network = lab.closedNetwork else { return }
         do {
-            try await lab.fleet.verify(network: network)
+            try await lab.fleet.networks.verify(network: network)
         } catch {
             try Task.checkCancellation()
-            throw LabError("cannot restore the closed network of lab \"\(lab.name)\": \(error)")
+            throw LabError("cannot restore the closed network of lab \"\(lab.name)\"", cause: error)
         }
     }
 
@@ -63,7 +65,7 @@ public struct NetworkClosure: Sendable {
         let network = lab.closedNetwork ?? used.first ?? lab.store.machines.libvirtNames.closedNetwork(of: lab.name)
         do {
             guard used.isSubset(of: [network]) else { throw LabError("its machines are on several networks") }
-            try await lab.fleet.close(network: network, of: members, with: policy(allowing: allowed))
+            try await lab.fleet.networks.close(network: network, of: members, with: policy(allowing: allowed))
         } catch {
             try Task.checkCancellation()
             let advice =
@@ -77,7 +79,7 @@ public struct NetworkClosure: Sendable {
     private func policy(allowing allowed: [Allowance]) -> NetworkPolicy {
         var policy = NetworkPolicy(owner: lab.name, allowed: allowed)
         let access = lab.registryAccess
-        let logins = access == .allLogins ? lab.fleet.dockerConfiguration.map { DockerLogins(clientFolder: $0) } : nil
+        let logins = access == .allLogins ? lab.fleet.host.dockerConfiguration.map { DockerLogins(clientFolder: $0) } : nil
         let named = ImageReferences.all(in: lab.topology).compactMap(ForeignRegistry.name).filter(access.permits)
         policy.registries = Set(ForeignRegistry.wellKnown + named + (logins?.registries ?? [])).sorted()
             .filter { !$0.hasPrefix("localhost") && $0 != "docker.io" }

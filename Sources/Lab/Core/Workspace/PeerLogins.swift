@@ -28,12 +28,10 @@ package struct PeerLogins: Sendable {
     }
 
     /// Configures machines that a checkpoint has returned to an older state.
-    func update(after checkpoint: Checkpoint) async throws {
-        guard var state = try lab.store.load(lab.name), let record = state.logins, record.date > checkpoint.created else {
-            return
-        }
-        state.logins?.machines = []
-        try lab.store.save(state)
+    func update(after checkpoint: Snapshot) async throws {
+        guard var key = try lab.store.load(lab.name)?.logins, key.date > checkpoint.created else { return }
+        key.machines = []
+        try lab.record(.loginsChanged(key))
         try await update()
     }
 
@@ -53,21 +51,20 @@ package struct PeerLogins: Sendable {
         let settings = Self.settings(
             names: names, addresses: machines.compactMap(\.address) + machines.flatMap(\.furtherAddresses))
         // The key has to outlast a power failure. A light machine would flush the whole host.
-        let flush = lab.topology.isLight ? "" : "\nsync\n"
+        let flush = lab.capabilities.hasOwnKernel ? "\nsync\n" : ""
         let fleet = lab.fleet
         let script = Data((Self.script(record, settings) + flush).utf8)
         try await forEachConcurrently(machines, limit: 8) { machine in
-            let result = try await fleet.run(
+            let result = try await fleet.shells.run(
                 "sudo -n sh -s", on: machine.name, input: script, timeout: .seconds(120), output: { _, _ in })
             guard result.succeeded else { throw LabError("\(machine.name): \(result.errorText.trimmed.quoted())") }
         }
         record.names = Set(names)
         record.machines = ids
         record.date = Date()
-        // The state may have changed in the meantime.
-        guard var latest = try lab.store.load(lab.name) else { return }
-        latest.logins = record
-        try lab.store.save(latest)
+        // The lab may have gone down in the meantime.
+        guard try lab.store.load(lab.name) != nil else { return }
+        try lab.record(.loginsChanged(record))
     }
 
     private static func makeKey() async throws -> LoginKey {

@@ -69,6 +69,9 @@ public struct StepResult: Sendable, Equatable {
         return line
     }
 
+    /// Returns the script of the step, or its line in the lab file.
+    func place(in file: URL) -> String { script?.path ?? (line > 0 ? "\(file.path):\(line)" : file.path) }
+
     /// The last lines of the output, to fit a terminal.
     public func outputExcerpt(lines limit: Int = 40, characters: Int = 4000) -> String {
         let lines = output.trimmed.split(omittingEmptySubsequences: false) { $0.isNewline }

@@ -13,26 +13,17 @@ public struct Workspace: Sendable {
     public let fleet: any Fleet
     public let store: LabStore
     public var events: LabEvents
-    /// True if this command creates the lab, and removes it at its end.
-    public var isTemporary = false
-    /// True if this command has brought the lab up, so that the machines have only the results of its set-up and steps.
-    var isNew = false
-    /// True if the machines may hold the user's work, so that this command must not replace them by new ones.
-    public var keepsMachines = false
+    public private(set) var scope = RunScope(.owned)
     /// False if the machines' users must not get the private images that this computer's user can read.
-    public var usesLogins = true
-    /// The addresses that new machines get if the lab file names none.
-    var formerAddresses: [String: String] = [:]
-    /// True if new machines may go into the cache.
-    var isCacheable = false
-    /// True if new machines must not come from a layer that was built before this command.
-    public var isFresh = false
+    private let usesLogins: Bool
+    /// True if new machines must not come from the cache, or from a layer that was built before this command.
+    public let isFresh: Bool
     public var workstation: (any Workstation)?
 
     /// - Parameter topology: already has the settings applied.
     public init(
         topology: Topology, settings: LabSettings, file: URL, source: String, fleet: any Fleet, store: LabStore,
-        events: @escaping LabEvents = { _ in }
+        usesLogins: Bool = true, isFresh: Bool = false, events: @escaping LabEvents = { _ in }
     ) {
         self.topology = topology
         self.settings = settings
@@ -40,12 +31,14 @@ public struct Workspace: Sendable {
         self.source = source
         self.fleet = fleet
         self.store = store
+        self.usesLogins = usesLogins
+        self.isFresh = isFresh
         self.events = events
     }
 
     /// Opens a lab with settings that are already resolved.
     public init(
-        _ found: LabLocator.Found, settings: LabSettings, fleet: any Fleet, store: LabStore,
+        _ found: LabLocator.Found, settings: LabSettings, fleet: any Fleet, store: LabStore, isFresh: Bool = false,
         events: @escaping LabEvents = { _ in }
     ) throws {
         let found = found.continuing(try store.load(found.topology.name), in: store)
@@ -55,7 +48,7 @@ public struct Workspace: Sendable {
         if store.instance != nil { topology.network = nil }
         self.init(
             topology: topology, settings: settings, file: found.file, source: found.source, fleet: fleet, store: store,
-            events: events)
+            isFresh: isFresh, events: events)
     }
 
     /// Opens a lab, and resolves its settings.
@@ -65,9 +58,28 @@ public struct Workspace: Sendable {
     ) async throws {
         let state = try store.load(found.topology.name)
         let settings = try await LabSettings.resolve(flags, for: found, storedIn: state, on: fleet, events: events)
-        try self.init(found, settings: settings, fleet: fleet, store: store, events: events)
-        isFresh = flags.isFresh
+        try self.init(found, settings: settings, fleet: fleet, store: store, isFresh: flags.isFresh, events: events)
     }
+
+    /// Returns the same lab as part of a run.
+    public func within(_ scope: RunScope) -> Workspace {
+        var lab = self
+        lab.scope = scope
+        return lab
+    }
+
+    public var capabilities: MachineCapabilities { topology.capabilities }
+
+    /// True if this command has created the lab, and removes it at its end.
+    public var isTemporary: Bool { scope.ownership == .temporary }
+
+    /// - Throws: ``LabError`` if the lab is not up.
+    func state() throws -> LabState { try store.loadUp(name) }
+
+    func record(_ transition: LabTransition) throws { try store.record(transition, for: name) }
+
+    /// Makes a machine that the lab file does not have a part of the lab, so that snapshots include it and `lab down` removes it.
+    package func adopt(machine: String) throws { try record(.machineAdded(machine)) }
 
     /// Locks the lab as soon as no other command uses it.
     public func waitForLock() async throws -> LabLock {
@@ -93,13 +105,13 @@ public struct Workspace: Sendable {
     /// The name of the lab's network while that is closed.
     var closedNetwork: String? { store.machines.closedNetwork(of: name) }
 
-    /// The last finished stage of the set-up.
-    var lastStage: SetupStage? { topology.setup.isEmpty ? nil : (try? store.load(name))?.stages.last }
+    /// The last completed step of the set-up.
+    var lastSetupStep: StepRecord? { topology.setup.isEmpty ? nil : (try? store.load(name))?.chain.last }
 
     /// The constants of the lab file, and the values captured by the set-up and until a position.
-    func values(at position: Checkpoint.Progress?) -> [String: String] {
+    func values(at position: ScenarioProgress?) -> [String: String] {
         let secrets = Secrets.ofThisProcess
-        let captured = (lastStage?.captured ?? [:]).merging(position?.captured ?? [:]) { $1 }
+        let captured = (lastSetupStep?.captured ?? [:]).merging(position?.captured ?? [:]) { $1 }
         return topology.variables.merging(captured.mapValues { secrets.restoring($0) }) { $1 }
     }
 
@@ -114,7 +126,7 @@ public struct Workspace: Sendable {
         ]
         variables[CreateRequest.freshVariable] = freshSince.map { "\($0.timeIntervalSince1970)" } ?? ""
         variables["MACHINE_ENGINE_VERSION"] = topology.engine?.argument
-        return LabEnvironment().adding(fleet.hostVariables).adding(variables)
+        return LabEnvironment().adding(fleet.host.hostVariables).adding(variables)
     }
 
     /// One time for all labs and runs of this command, so that it builds each layer once.
@@ -125,15 +137,19 @@ public struct Workspace: Sendable {
     /// The request that creates one of the lab's machines.
     package func request(for machine: TopologyMachine) -> CreateRequest {
         var request = topology.request(for: machine, in: file.deletingLastPathComponent())
-        request.address = request.address ?? formerAddresses[machine.name]
         request.network = closedNetwork
-        request.isParkable = isCacheable
         request.freshSince = freshSince
         return request
     }
 
     /// The requests of the machines that `lab up` creates.
     var requests: [CreateRequest] { topology.machines.filter { $0.creation == .up }.map(request) }
+
+    /// Returns the sorted IDs of the existing machines that `lab up` creates.
+    func machineIDs() async throws -> [String] {
+        let names = Set(requests.map(\.name))
+        return try await machines().filter { $0.state != nil && names.contains($0.name) }.map { $0.id ?? "" }.sorted()
+    }
 
     /// The names of the machines that run a cloud image.
     var systemMachines: Set<String> { Set(topology.machines.filter { $0.request.system != nil }.map(\.name)) }
@@ -154,7 +170,7 @@ public struct Workspace: Sendable {
     /// Returns an ssh_config(5) for some machines.
     public func sshConfiguration(of machines: [String]) async throws -> String {
         var text = ""
-        for name in machines { text += try await fleet.sshConfiguration(of: name) + "\n" }
+        for name in machines { text += try await fleet.shells.sshConfiguration(of: name) + "\n" }
         return text
     }
 
@@ -164,7 +180,7 @@ public struct Workspace: Sendable {
     public func machines() async throws -> [FleetMachine] {
         let owned = Set(try store.load(name)?.machines ?? [])
         let order = topology.machines.map(\.name)
-        var machines = try await fleet.machines().known(among: owned)
+        var machines = try await fleet.lifecycle.machines().known(among: owned)
         let holds = store.holds(of: name)
         for index in machines.indices { machines[index].isHeld = holds[machines[index].name] != nil }
         return machines.sorted {

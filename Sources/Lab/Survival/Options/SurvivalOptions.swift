@@ -52,7 +52,7 @@ package struct SurvivalOptions: Sendable {
                 guard let text = item.string else {
                     throw LabError("x-swarmlab.\(key): each value must be a text; put it in quotes")
                 }
-                do { return try parse(text) } catch { throw LabError("x-swarmlab.\(key): \(error)") }
+                do { return try parse(text) } catch { throw LabError("x-swarmlab.\(key)", cause: error) }
             }
         }
         if probes.isEmpty { probes = try values("probes", ProbeWish.init) }

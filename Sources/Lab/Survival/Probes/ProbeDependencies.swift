@@ -75,7 +75,7 @@ struct ProbeDependencies {
     }
 
     /// Runs the health check in one task of each service, and returns the services with an outcome.
-    private func checks(of clients: [ServiceOutline], printing outcome: String, in sample: SwarmSample) async throws
+    private func checks(of clients: [ServiceOutline], printing outcome: String, in sample: SwarmState) async throws
         -> [ServiceOutline]
     {
         try await mapConcurrently(clients) { client -> ServiceOutline? in
@@ -85,7 +85,7 @@ struct ProbeDependencies {
         }.compactMap(\.self)
     }
 
-    private func isolate(_ service: ServiceOutline, _ state: String, in sample: SwarmSample) async throws {
+    private func isolate(_ service: ServiceOutline, _ state: String, in sample: SwarmState) async throws {
         for (node, own) in Dictionary(grouping: sample.containers(of: service.fullName), by: \.node) {
             _ = try await lab.output(of: ShellScript(PackageResources.isolate_sh).text(with: [state] + own.map(\.id)), on: node)
         }

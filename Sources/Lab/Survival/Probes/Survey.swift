@@ -102,7 +102,7 @@ struct Survey: Sendable {
 
 extension Survey {
     /// Returns the probes with the ports that the swarm has chosen in another deployment.
-    func probes(in sample: SwarmSample) -> [Probe] {
+    func probes(in sample: SwarmState) -> [Probe] {
         let ports = ProbeSearch.ports(of: sample.services)
         return probes.map { probe in
             var probe = probe
@@ -115,7 +115,7 @@ extension Survey {
     }
 
     /// Returns the probes that another release answers. It may lack a port or a page.
-    func answering(_ probes: [Probe], in sample: SwarmSample, at addresses: [String]) async throws -> [Probe] {
+    func answering(_ probes: [Probe], in sample: SwarmState, at addresses: [String]) async throws -> [Probe] {
         let (published, deadline) = (ProbeSearch.ports(of: sample.services).map(\.number), Instant.now + patience)
         return try await mapConcurrently(probes.filter { published.contains($0.port.number) }) {
             try await $0.succeeds(addresses, timeout: requestTimeout, until: deadline) ? $0 : nil

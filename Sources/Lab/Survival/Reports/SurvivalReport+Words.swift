@@ -7,7 +7,7 @@ import LabFile
 extension SurvivalReport {
     /// The orchestrator and the machines, which decide on all seconds.
     var setting: String {
-        let kind = topology.isLight ? "light" : survey.isEmulated ? "emulated" : "virtual"
+        let kind = survey.isEmulated ? "emulated" : topology.capabilities.name
         let orchestrator = topology.orchestrator == .engine ? "Docker's Swarm mode" : "swarmd"
         return "\(orchestrator), engine \(survey.engineVersion), \(layout.nodes.count.counted("\(kind) machine"))"
     }

@@ -54,7 +54,7 @@ struct ContainerFiles {
     private static let maxTasks = 5
 
     /// Lists the files of the tasks that a round may replace.
-    init(for round: Round, in lab: Workspace, sample: SwarmSample, survey: Survey, hasUserCommands: Bool) async throws {
+    init(for round: Round, in lab: Workspace, sample: SwarmState, survey: Survey, hasUserCommands: Bool) async throws {
         self.lab = lab
         secrets = survey.secrets
         changesRelease = round.first.changesRelease
@@ -70,7 +70,7 @@ struct ContainerFiles {
     }
 
     /// Returns one loss for each service whose replaced tasks had files that are gone.
-    func losses(in sample: SwarmSample) async throws -> [Damage] {
+    func losses(in sample: SwarmState) async throws -> [Damage] {
         var losses: [Damage] = []
         for entry in entries where !losses.contains(where: { $0.service == entry.service.name }) {
             let lost = try await lostFiles(of: entry, in: sample)
@@ -84,13 +84,13 @@ struct ContainerFiles {
         return losses
     }
 
-    private func lostFiles(of entry: Entry, in sample: SwarmSample) async throws -> [String] {
+    private func lostFiles(of entry: Entry, in sample: SwarmState) async throws -> [String] {
         let successor = Self.replicas(of: entry.service, in: sample).first { $0.name == entry.replica }?.container
         guard let successor, successor.id != entry.container else { return [] }
         return entry.files.losses(successor: changesRelease ? nil : try await list(successor))
     }
 
-    private static func replicas(of service: ServiceOutline, in sample: SwarmSample) -> [(name: String, container: TaskContainer)]
+    private static func replicas(of service: ServiceOutline, in sample: SwarmState) -> [(name: String, container: TaskContainer)]
     {
         let containers = sample.containers(of: service.fullName)
         return sample.running(service.fullName).compactMap { task in

@@ -35,8 +35,7 @@ final class Readiness: Sendable {
     /// Asks the tasks that have not answered yet.
     ///
     /// - Parameter awayNodes: those that are off, or cut off.
-    func silentServices(in sample: SwarmSample, without awayNodes: Set<String> = [], at time: Double) async throws -> Set<String>
-    {
+    func silentServices(in sample: SwarmState, without awayNodes: Set<String> = [], at time: Double) async throws -> Set<String> {
         let containers = survey.services.map { ($0.name, sample.containers(of: $0.fullName).filter { !$0.isBroken }) }
         var silent: Set<String> = []
         for (service, own) in containers where !own.isEmpty && !own.contains(where: { awayNodes.contains($0.node) }) {

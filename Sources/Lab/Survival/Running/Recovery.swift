@@ -47,7 +47,7 @@ struct Recovery {
 
     var isLooping: Bool { failures.values.contains { $0 >= Self.maxFailures } }
 
-    mutating func observe(_ sample: SwarmSample, at time: Double) {
+    mutating func observe(_ sample: SwarmState, at time: Double) {
         let releases = goal.released.compactMap(sample.service)
         let kept = releases.filter { ["paused", "completed"].contains($0.updateStatus?.state) }
         keepsRelease = !kept.isEmpty
@@ -95,7 +95,7 @@ struct Recovery {
         if isBusy { lastProgress = time }
     }
 
-    private func reason(for name: String, in sample: SwarmSample) -> String {
+    private func reason(for name: String, in sample: SwarmState) -> String {
         guard let service = sample.service(name) else { return "the service is gone" }
         let tasks = sample.tasks.filter { $0.serviceID == service.id }
         if let error = tasks.first(where: \.isBlocked)?.status.error { return String(secrets.masking(error).prefix(200)) }

@@ -281,9 +281,10 @@ extension Workspace {
 
     /// Returns true if the machines are virtual ones without KVM.
     func isEmulated() async throws -> Bool {
-        try await !topology.isLight ? output(of: "systemd-detect-virt || :", on: topology.managers[0].name) == ["qemu"] : false
+        guard capabilities.mayBeEmulated else { return false }
+        return try await output(of: "systemd-detect-virt || :", on: topology.managers[0].name) == ["qemu"]
     }
 
     /// Returns the state of a swarm whose first manager runs.
-    func sample() async throws -> SwarmSample { try await SwarmSample(from: fleet.swarm(of: topology.managers[0].name)) }
+    func sample() async throws -> SwarmState { try await SwarmState(from: fleet.engines.swarm(of: topology.managers[0].name)) }
 }

@@ -24,7 +24,7 @@ actor TestSwarm: TrialSwarm {
     private let former: Stack?
     private let storage: NodeStorage
     private let layout: Layout
-    private let options: LabUp.Options
+    private let options: BuildOptions
     private let timeout: Duration
     /// The stack with the images of this swarm's registry.
     private var prepared: Stack?
@@ -37,17 +37,11 @@ actor TestSwarm: TrialSwarm {
 
     private static let checkpointName = "deployed"
 
-    private var history: LabHistory {
-        var history = LabHistory(lab.quiet, for: .tests)
-        history.timeout = options.timeout
-        return history
-    }
-
     var productionAdvice: String? { prepared?.productionAdvice }
 
     /// - Parameter timeout: for the services to start.
     init(
-        _ lab: Workspace, stack: Stack, former: Stack?, storage: NodeStorage, layout: Layout, options: LabUp.Options,
+        _ lab: Workspace, stack: Stack, former: Stack?, storage: NodeStorage, layout: Layout, options: BuildOptions,
         timeout: Duration
     ) {
         (self.former, self.storage) = (former, storage)
@@ -62,8 +56,8 @@ actor TestSwarm: TrialSwarm {
         // Only the first time has news for the user.
         let lab = prepared == nil ? lab : lab.quiet
         saved = nil
-        if try lab.store.load(lab.name) != nil { try await history.removeMachines() }
-        _ = try await LabStart(lab, options: options).run()
+        let isUp = try lab.store.load(lab.name) != nil
+        try await LabBuilder(lab, options: options).reach(.start, from: isUp ? .newMachines : .current)
         let stack =
             if let prepared { prepared } else {
                 try await StackDeployment(lab, stack: stack, timeout: timeout).prepare(on: layout.leader)
@@ -79,7 +73,7 @@ actor TestSwarm: TrialSwarm {
             try await onAllNodes("docker pull --quiet -- \(ShellWord.quote(image)) || :")
         }
         lab.events(.machineDone("images", "pulled \(images.count.counted("image"))"))
-        if history.keepsProcesses { try await history.save(at: .start) }
+        if lab.capabilities.savesMemory { try await ResetPoints(lab.quiet).saveStart() }
         condition = .new
         return stack
     }
@@ -88,15 +82,16 @@ actor TestSwarm: TrialSwarm {
         let trial = round?.first
         // The files on a file server would not return with the machines.
         let isSavable =
-            history.keepsProcesses && storage.remoteVolumes.isEmpty && changes == StackOverride() && trial?.changesRelease != true
+            lab.capabilities.savesMemory && storage.remoteVolumes.isEmpty && changes == StackOverride()
+            && trial?.changesRelease != true
         let placed: (deployment: Deployment, layout: Layout)
         if isSavable, condition != .missing, let saved {
-            _ = try await LabCheckpoints(lab.quiet, timeout: options.timeout).rewind(to: Self.checkpointName)
+            _ = try await SnapshotManager(lab.quiet, timeout: options.timeout).rewind(to: Self.checkpointName)
             placed = saved
         } else {
             placed = try await deployAnew(for: trial, with: changes)
             if isSavable, placed.deployment.status.isComplete {
-                try await LabCheckpoints(lab.quiet).create(Self.checkpointName, replaces: true)
+                try await SnapshotManager(lab.quiet).create(Self.checkpointName, replaces: true)
                 saved = placed
             }
         }
@@ -108,8 +103,8 @@ actor TestSwarm: TrialSwarm {
     func resume(for round: Round, with changes: StackOverride) async throws -> Deployment {
         guard let (deployment, layout) = current, condition != .missing else { throw LabError("the stack is not deployed") }
         let lab = lab.quiet
-        if condition == .harmed { _ = try await LabUp(lab, options: options).run() }
-        try await label(layout, in: lab.fleet.swarm(of: layout.leader), isOpen: true)
+        if condition == .harmed { _ = try await MachineReconciler(lab, options: options).run() }
+        try await label(layout, in: lab.fleet.engines.swarm(of: layout.leader), isOpen: true)
         condition = Self.condition(after: round.first)
         return deployment.quiet
     }
@@ -137,7 +132,7 @@ actor TestSwarm: TrialSwarm {
         let first = former ?? stack
 
         if let script = storage.script { try await onAllNodes(script) }
-        let swarm = try await lab.fleet.swarm(of: layout.leader)
+        let swarm = try await lab.fleet.engines.swarm(of: layout.leader)
         try await label(layout, in: swarm, isOpen: false)
         try await StackDeployment(lab, stack: first, timeout: timeout).submit(first, on: layout.leader, anew: true)
         try await waitForPlaces(in: swarm)
@@ -157,7 +152,8 @@ actor TestSwarm: TrialSwarm {
     func discard() { condition = .missing }
 
     func removeMachines() async throws {
-        try await forEachConcurrently(layout.nodes.map(\.name), limit: options.parallel) { [lab] in try await lab.fleet.remove($0)
+        try await forEachConcurrently(layout.nodes.map(\.name), limit: options.parallel) { [lab] in
+            try await lab.fleet.lifecycle.remove($0)
         }
     }
 
@@ -168,18 +164,20 @@ actor TestSwarm: TrialSwarm {
         guard let prepared, condition != .missing else { return try await create() }
         guard condition != .new else { return prepared }
         let lab = lab.quiet
-        guard !history.keepsProcesses else {
-            _ = try await history.restore(after: 0, from: LabCheckpoints(lab).all(), fallsBack: false)
+        guard !lab.capabilities.savesMemory else {
+            var options = options
+            options.recoveryTimeout = options.timeout
+            try await LabBuilder(lab, options: options).reach(.start, from: .resetPoint(fallsBack: false))
             return prepared
         }
         let manager = try await lab.answeringManager(within: .seconds(60))
         try await StackDeployment(lab, stack: prepared, timeout: timeout).removeEarlier(on: manager)
-        if condition == .harmed { _ = try await LabUp(lab, options: options).run() }
+        if condition == .harmed { _ = try await MachineReconciler(lab, options: options).run() }
         if needsLeader, try await leader() != layout.leader {
             // The only manager has to lead. The others then get their role back.
             let others = layout.nodes.filter { $0.isManager && $0.name != layout.leader }.map(\.name)
             _ = try await RoleChange(lab, to: .worker, timeout: .seconds(30)).run(others)
-            _ = try await LabUp(lab, options: options).run()
+            _ = try await MachineReconciler(lab, options: options).run()
             guard try await leader() == layout.leader else { return try await create() }
         }
         try await onAllNodes(ShellScript(PackageResources.clear_node_sh).text)
@@ -187,7 +185,7 @@ actor TestSwarm: TrialSwarm {
     }
 
     private func leader() async throws -> String? {
-        try await lab.fleet.swarm(of: layout.leader).nodes().first(where: \.isLeader)?.hostname
+        try await lab.fleet.engines.swarm(of: layout.leader).nodes().first(where: \.isLeader)?.hostname
     }
 
     private func onAllNodes(_ script: String) async throws {
@@ -225,7 +223,8 @@ extension Workspace {
         -> [String]
     {
         let shell = asRoot ? "sudo bash" : "bash"
-        let result = try await fleet.run(shell, on: machine, input: Data(script.utf8), timeout: timeout, output: { _, _ in })
+        let result = try await fleet.shells.run(
+            shell, on: machine, input: Data(script.utf8), timeout: timeout, output: { _, _ in })
         guard result.succeeded else {
             throw LabError(
                 "\(machine): \(result.errorText.nonEmptyLines.last?.truncated(to: 300) ?? "a command ended with \(result.status)")"

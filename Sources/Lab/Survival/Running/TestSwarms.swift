@@ -72,9 +72,9 @@ actor TestSwarms {
         let members = members
         self.members = []
         // Each lab would remove its machines, too, and reports those that remain. This does it for several labs at once.
-        let light = members.map(\.swarm).filter { $0.lab.topology.isLight && $0.lab.isTemporary }
+        let uncached = members.map(\.swarm).filter { !$0.lab.capabilities.savesMemory && $0.lab.isTemporary }
         _ = try? await uninterrupted {
-            try await forEachConcurrently(light, limit: 4) { try await $0.removeMachines() }
+            try await forEachConcurrently(uncached, limit: 4) { try await $0.removeMachines() }
         }
         var failure: (any Error)?
         for member in members {

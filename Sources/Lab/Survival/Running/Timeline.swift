@@ -52,7 +52,7 @@ struct Timeline: Sendable {
     }
 
     /// - Parameter names: the names in the Compose file, by those in the swarm.
-    mutating func observe(_ sample: SwarmSample, names: [String: String], at time: Double) {
+    mutating func observe(_ sample: SwarmState, names: [String: String], at time: Double) {
         let isFirst = states.isEmpty
         func report(_ text: String, about service: String? = nil) {
             if !isFirst, events.count < Self.maxEntries { events.append(Event(time: time, text: text, service: service)) }

@@ -28,7 +28,7 @@ actor TrialRunner {
     private let readiness: Readiness
     /// The time limit of each wait for the swarm.
     private let timeout: Duration
-    private var sample: SwarmSample
+    private var sample: SwarmState
     /// The managers that can answer, the last one that did first.
     private var managers: [String]
     /// The numbers of running tasks before the trial, by the names of services in the swarm.
@@ -162,7 +162,7 @@ actor TrialRunner {
         }
         // A power failure just after a sync loses nothing.
         let lucky = hit.compactMap { store in store.lateSync.map { "\(store.service) can lose writes, because it has \($0)" } }
-        guard lab.topology.isLight, !hit.isEmpty || workload.user.writes else { return lucky }
+        guard !lab.capabilities.hasOwnKernel, !hit.isEmpty || workload.user.writes else { return lucky }
         return ["light machines keep unsynced data in a power failure, so only virtual ones can judge the writes"] + lucky
     }
 
@@ -265,7 +265,7 @@ actor TrialRunner {
                 release, on: managers[0], anew: false, prunes: true)
         } catch let error as LabError {
             damages.append(
-                Damage(kind: .failedRelease, service: "", text: "\(error.description.prefix { $0 != "\n" }.prefix(300))"))
+                Damage(kind: .failedRelease, service: "", text: "\(error.summary.prefix { $0 != "\n" }.prefix(300))"))
             return try await waitForRecovery(.init(tasks: counts))
         }
         var lastUpdate = traffic.now
@@ -427,7 +427,8 @@ actor TrialRunner {
         let fleet = lab.fleet
         let manager = managers[0]
         guard
-            let new = try? await withTimeout(survey.requestTimeout * 2, { try await SwarmSample(from: fleet.swarm(of: manager)) })
+            let new = try? await withTimeout(
+                survey.requestTimeout * 2, { try await SwarmState(from: fleet.engines.swarm(of: manager)) })
         else {
             try Task.checkCancellation()
             managers = managers.dropFirst() + [manager]
@@ -441,7 +442,7 @@ actor TrialRunner {
     }
 
     /// Returns the sample with the tasks that a health check has stopped as failed ones, even if they exited with status 0.
-    private func markingHealthStops(in sample: SwarmSample) async throws -> SwarmSample {
+    private func markingHealthStops(in sample: SwarmState) async throws -> SwarmState {
         var stops = healthStops
         let machines = stops.hasQuestions(about: sample) ? try await lab.machines().filter { !awayNodes.contains($0.name) } : []
         let marked = await stops.marking(sample, asking: ContainerInquiry(lab: lab, nodes: sample.nodes, machines: machines))

@@ -52,7 +52,7 @@ extension TrialResult {
 
 extension Damage {
     /// Returns nil if a service has reached the release that was deployed.
-    init?(ofReleased service: ServiceOutline, status: StackStatus, sample: SwarmSample) {
+    init?(ofReleased service: ServiceOutline, status: StackStatus, sample: SwarmState) {
         let isUndone = sample.service(service.fullName)?.updateStatus?.state?.hasPrefix("rollback") == true
         let judged = status.services.first { $0.name == service.fullName }
         guard let reason = judged?.reason ?? (isUndone ? "the swarm has rolled it back" : nil) else { return nil }

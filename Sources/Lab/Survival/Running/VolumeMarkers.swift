@@ -20,7 +20,7 @@ struct VolumeMarkers {
     private(set) var remarks: [String] = []
 
     /// Writes a marker for each running task into each of its volumes with data.
-    init(in lab: Workspace, sample: SwarmSample, survey: Survey) async throws {
+    init(in lab: Workspace, sample: SwarmState, survey: Survey) async throws {
         self.lab = lab
         // The files on a file server outlive a deployment.
         let token = UUID().uuidString.prefix(8)
@@ -33,7 +33,7 @@ struct VolumeMarkers {
                     // Light machines share their disk with the host, whose `sync` can take long.
                     let copy =
                         "touch /tmp/\(file) && docker cp /tmp/\(file) \(ShellWord.quote(container)):\(ShellWord.quote(mount.path + "/"))"
-                        + (lab.topology.isLight ? "" : " && sync")
+                        + (lab.capabilities.hasOwnKernel ? " && sync" : "")
                     do {
                         _ = try await lab.output(of: copy, on: node)
                         markers.append(Marker(service: service, replica: replica, node: node, mount: mount, file: file))
@@ -47,7 +47,7 @@ struct VolumeMarkers {
     }
 
     /// Looks for the markers where their replicas run now.
-    func losses(in sample: SwarmSample) async throws -> [Damage] {
+    func losses(in sample: SwarmState) async throws -> [Damage] {
         var losses: [Damage] = []
         for marker in markers {
             let name = marker.service.name
@@ -59,7 +59,7 @@ struct VolumeMarkers {
             let command =
                 "if ! error=$(docker cp \(source) - 2>&1 >/dev/null) && docker top \(ShellWord.quote(container)) &>/dev/null; then echo \"$error\"; fi"
             let complaint = try await lab.output(of: command, on: node).joined()
-            guard complaint.contains("Could not find the file") || complaint.contains("No such container:path") else { continue }
+            guard DockerFailure(complaint) == .containerPathNotFound else { continue }
             let volume = marker.service.mounts.first { $0.target == marker.mount.path }?.source
             let text =
                 marker.mount.isAnonymous || node == marker.node

@@ -142,7 +142,7 @@ final class DatabaseWriter: Sendable {
         let script = ShellScript(PackageResources.database_sh).text(
             with: [client, store.kind.rawValue, target.id, "\(store.port)"] + action)
         return try await OutputLimit(bytes: WriteLog.maxOutput).run(output) { [lab] in
-            try await lab.fleet.run(
+            try await lab.fleet.shells.run(
                 "sudo setsid --wait bash", on: target.node, input: Data(script.utf8), timeout: timeout, output: $0)
         }
     }

@@ -33,7 +33,7 @@ final class UserWorkload: Sendable {
         let manager = lab.topology.managers.first { $0.name != round?.first.node }?.name ?? nodes[0].name
         let own = ProcessInfo.processInfo.environment
         let direct = ([own["no_proxy"] ?? own["NO_PROXY"]].compactMap(\.self) + nodes.map(\.address)).joined(separator: ",")
-        environment = try await lab.fleet.environment(of: manager).merging([
+        environment = try await lab.fleet.engines.environment(of: manager).merging([
             "NODE": entrance.address, "NODES": nodes.map(\.address).joined(separator: " "), "STACK": lab.name,
             "TRIAL": round?.id ?? "none", "TRIAL_DIR": folder.path, "no_proxy": direct, "NO_PROXY": direct,
         ]) { $1 }
@@ -98,7 +98,7 @@ final class UserWorkload: Sendable {
                 throw LabError("--write fails before any trial: \(log.lastFailure ?? "it does not end")")
             }
             let count: WriteCount
-            do { count = try await self.count() } catch { throw LabError("--read fails before any trial: \(error)") }
+            do { count = try await self.count() } catch { throw LabError("--read fails before any trial", cause: error) }
             guard count.lost == 0 else {
                 throw LabError(
                     "--read misses \(count.lost) of \(count.acknowledged) writes before any trial: "
@@ -128,7 +128,7 @@ final class UserWorkload: Sendable {
     {
         let (environment, timeout) = (lab.environment.adding(environment).adding(variables), timeout ?? timeouts.other)
         var result = try await OutputLimit(bytes: WriteLog.maxOutput).run({ _, _ in }) { [lab] in
-            try await lab.fleet.runOnHost(
+            try await lab.fleet.shells.runOnHost(
                 "set -e -o pipefail; \(command)", directory: .currentDirectory(), environment: environment, input: nil,
                 timeout: timeout,
                 output: $0)

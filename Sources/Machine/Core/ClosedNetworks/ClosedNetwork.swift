@@ -149,7 +149,8 @@ struct ClosedNetwork: Sendable {
 
     private func load(_ rules: NetworkRules) async throws {
         do {
-            try await shell.run(#"printf '%s\n' "$1" | nft -f -"#, [rules.text.description], doing: "closing the network \"\(name)\"")
+            try await shell.run(
+                #"printf '%s\n' "$1" | nft -f -"#, [rules.text.description], doing: "closing the network \"\(name)\"")
         } catch {
             try Task.checkCancellation()
             let installation = PackageManager.installation(

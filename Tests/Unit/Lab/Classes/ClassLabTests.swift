@@ -50,7 +50,7 @@ import Testing
         #expect(lesson.lab.fleet.state.withLock { $0.removed } == ["a"])
         // Later starts repeat nothing.
         lesson.names = []
-        try await lesson.lab.fleet.kill("a")
+        try await lesson.lab.fleet.power.kill("a")
         #expect(try await !lab.isUp())
         try await lab.bringUp(finishedSteps: 2)
         #expect(lesson.names.isEmpty)
@@ -60,7 +60,7 @@ import Testing
         defer { lesson.lab.end() }
         let lab = try lab()
         try await lab.bringUp(finishedSteps: 2)
-        try await lesson.lab.fleet.remove("a")
+        try await lesson.lab.fleet.lifecycle.remove("a")
         lesson.names = []
         #expect(try await !lab.isUp())
         try await lab.bringUp(finishedSteps: 0)
@@ -72,7 +72,7 @@ import Testing
         let text = "{name: pair, managers: 1, workers: 1}"
         let lab = try lab(text)
         try await lab.bringUp(finishedSteps: 0)
-        try await lesson.lab.fleet.kill("worker-1")
+        try await lesson.lab.fleet.power.kill("worker-1")
         #expect(try await lab.isUp())
         try await lab.takeDown()
         #expect(lesson.lab.fleet.names.isEmpty)
@@ -98,11 +98,11 @@ import Testing
         let fake = FakeFleet { _, command in
             CommandResult(status: 0, standardOutput: Data(repeating: 0x79, count: command == "yes" ? 100_001 : 100_000))
         }
-        let fleet = StudentFleet(fleet: fake, limit: 100_000)
-        let result = try await fleet.run("seq", on: "a", input: nil, timeout: .seconds(9), output: { _, _ in })
+        let fleet = ComposedFleet.forStudent(fake, outputLimit: 100_000)
+        let result = try await fleet.shells.run("seq", on: "a", input: nil, timeout: .seconds(9), output: { _, _ in })
         #expect(result.standardOutput.count == 100_000)
         await #expect(throws: OutputLimit.Exceeded.self) {
-            _ = try await fleet.run("yes", on: "a", input: nil, timeout: .seconds(9), output: { _, _ in })
+            _ = try await fleet.shells.run("yes", on: "a", input: nil, timeout: .seconds(9), output: { _, _ in })
         }
     }
 }

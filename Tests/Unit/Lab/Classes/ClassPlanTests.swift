@@ -85,7 +85,6 @@ struct ClassPlanTests {
         ("a.csv", Data("sep=,\nNr,Prénom,Group\n1,\"Zoë, Z.\",blue\n".utf8), ["Zoë, Z."]),
         ("a.txt", Data("1\tZoë\tz@example.test\n2\tBob\tb@example.test".utf8), ["Zoë", "Bob"]),
         ("a,b.txt", Data("Müller, Zoë\nBob".utf8), ["Müller, Zoë", "Bob"]),
-        ("a.txt", Data([0x5A, 0x6F, 0xEB, 0x0D, 0x0A, 0x42, 0x6F, 0x62]), ["Zoë", "Bob"]),
         ("a.txt", Data("anna;bob;carla".utf8), ["anna", "bob", "carla"]),
     ])
     func `lists from spreadsheets are read`(name: String, content: Data, students: [String]) throws {
@@ -94,6 +93,17 @@ struct ClassPlanTests {
         defer { try? FileManager.default.removeItem(at: folder) }
         try content.write(to: folder.appending(path: name))
         #expect(try StudentNames.read(folder.appending(path: name).path) == students)
+    }
+
+    /// "Zoë" in Windows-1252, "Иван" in Windows-1251, UTF-16 without a byte order mark, and the start of an Excel workbook.
+    @Test(
+        arguments: [[0x5A, 0x6F, 0xEB], [0xC8, 0xE2, 0xE0, 0xED], [0x42, 0, 0x6F, 0], [0x50, 0x4B, 3, 4, 0x14, 0]] as [[UInt8]])
+    func `a list in another encoding is rejected instead of garbled`(bytes: [UInt8]) throws {
+        let file = TestFolder.path()
+        defer { try? FileManager.default.removeItem(at: file) }
+        try Data(bytes).write(to: file)
+        let error = #expect(throws: LabError.self) { try StudentNames.read(file.path) }
+        #expect(error?.description.contains(#"save it as "CSV UTF-8""#) == true)
     }
 
     @Test func `names come from a number, a list or a file`() throws {

@@ -38,6 +38,7 @@ import Testing
 
     @Test func `a spreadsheet reads names as text`() {
         var seat = ClassStatus.Seat(number: 1, phase: .ready, exercise: 3, exercises: 14)
+        seat.done = 2
         (seat.shown, seat.missing) = ([1], #"no "web", yet"#)
         let lines = ClassResults.csv([(1, "=1+1", seat), (2, "Zoé", nil)]).split(separator: "\r\n")
         #expect(lines[0].unicodeScalars.first == "\u{FEFF}")

@@ -3,6 +3,7 @@ import LabFakes
 import Testing
 
 @testable import LabCommands
+@testable import LabCore
 
 /// `suspend`, `resume`, `checkpoint`, `rewind` and `checkpoints`.
 @Suite struct CheckpointCommandTests {
@@ -63,7 +64,7 @@ import Testing
         let none = await fixture.lab("checkpoints", "two", "--remove", "a", "--remove", "lost")
         #expect(none.status == 2)
         #expect(none.errors == "lab: lab \"two\" has no checkpoint \"lost\"\nIts checkpoints: a\n")
-        #expect(try fixture.store.load("two")?.checkpoint("a") != nil, "all or none")
+        #expect(try fixture.store.load("two")?.snapshot("a") != nil, "all or none")
         _ = await fixture.lab("down", "two")
         let file = fixture.root.appending(path: "x.yaml").path
         for words in [

@@ -50,7 +50,7 @@ import Testing
         keeping.keepsSwarm = true
         let opened = try await keeping.open(
             SwarmOutline(name: "shop", machines: [.init(name: "a", role: .manager)]), for: compose)
-        _ = try await LabStart(opened.lab).run()
+        _ = try await LabBuilder(opened.lab).reach(.start).summary
         try await opened.close()
         try await fixture.fleet.kill("a")
 

@@ -60,7 +60,7 @@ import Testing
         defer { fixture.end() }
         try await withinRun(fixture) { inner in
             #expect(await inner.lab("checkpoint", "mine").status == 0)
-            #expect(try fixture.store.load("r")?.isTemporary == true, "the next run removes the lab if this one is killed")
+            #expect(try fixture.store.load("r")?.lifetime == .temporary, "the next run removes the lab if this one is killed")
             #expect(await fixture.lab("checkpoint", "r", "other").errors.contains("another lab command"))
             for verb in ["down", "run"] { #expect(await inner.lab(verb).errors.contains("within its lab run")) }
             let lock = try fixture.store.lockWithinRun("r")
@@ -129,9 +129,11 @@ import Testing
         defer { fixture.end() }
         let file = try fixture.file(Self.lab)
         _ = await fixture.lab("up", file, "--orchestrator", "engine")
-        var state = try fixture.store.loadUp("r")
-        state.isTemporary = true
-        try fixture.store.save(state)
+        let state = try fixture.store.loadUp("r")
+        let abandoned = LabTransition.Definition(
+            file: state.file, source: state.source, settings: state.settings, lifetime: .temporary, machines: [],
+            machineSettings: [:])
+        try fixture.store.record(.upStarted(abandoned), for: "r")
         #expect(await fixture.lab("run", file, "--format", "json").output.contains(#""orchestrator":"swarmd""#))
         #expect(fixture.fleet.names.isEmpty)
     }

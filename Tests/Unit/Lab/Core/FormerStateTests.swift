@@ -16,10 +16,10 @@ import Testing
         let recorded = Checkout.file("Tests/Unit/Lab/Core/Recorded/\(release).lab.json")
         try FileManager.default.copyItem(at: recorded, to: store.folder.appending(path: "former.json"))
         let state = try #require(try store.load("former"))
-        #expect(state.machines == ["manager-1", "worker-1"] && state.settings.orchestrator == .swarmd && state.isComplete)
-        #expect(state.hasRunTests, "its machines may not become the state to which a reset returns")
+        #expect(state.machines == ["manager-1", "worker-1"] && state.settings.orchestrator == .swarmd && state.phase == .up)
+        #expect(state.history.drift == .tests, "its machines may not become the state to which a reset returns")
         #expect(try state.topology().machines.map(\.name) == state.machines)
-        #expect(state.checkpoints.map(\.name) == (release == "d5fae4e" ? ["before"] : []))
+        #expect(state.snapshots.map(\.name) == (release == "d5fae4e" ? ["before"] : []))
     }
 
     private func load(_ recording: String, in fixture: LabFixture) throws -> LabState {
@@ -35,11 +35,11 @@ import Testing
         let settings = state.settings
         #expect(settings.origin == .labFile && settings.orchestrator == .engine && settings.isLight && !settings.isFaithful)
         #expect(settings.allowed?.map(\.description) == ["host:6379"])
-        try project.fixture.store.save(state)
+        try project.fixture.store.write(state)
         #expect(try project.fixture.store.load("shop") == state)
-        #expect(try state.setupSteps(in: #require(state.checkpoint("before"))) == 2)
+        #expect(state.chain.count == 3 && state.snapshot("before")?.history.lastRecord == state.history.lastRecord)
         let secrets = Secrets(among: ["RECORDED_TOKEN": "made-up-token"])
-        #expect(secrets.restoring(state.stages[1].session, isShell: true).contains("Bearer made-up-token"))
+        #expect(secrets.restoring(state.chain[1].session, isShell: true).contains("Bearer made-up-token"))
 
         try await project.shell(
             """
@@ -49,10 +49,11 @@ import Testing
         try project.write("x.yaml", state.source)
         let lab = try project.workspace()
         let inputs = StepInputs(
-            lab: lab, setup: lab.topology.setup[0], before: state.stages[0], environment: ["RECORDED_TOKEN": "made-up-token"],
+            lab: lab, setup: lab.topology.setup[0], before: state.chain[0], environment: ["RECORDED_TOKEN": "made-up-token"],
             project: ProjectTree(of: lab))
         func changes() async throws -> [String] {
-            StoredStageKey.changes(from: state.stages[1].key, to: try await inputs.key(builds: false), in: lab)
+            let stored = state.chain[1].key
+            return try await inputs.key(builds: false).comparable(toUnobserved: stored, in: lab).changes(since: stored)
         }
         // The state was recorded in another directory.
         #expect(try await changes() == ["the lab's folder"])
@@ -73,7 +74,7 @@ import Testing
         let recorded = Checkout.file("Tests/Unit/Lab/Core/Recorded/06bdfc3c.lab.json")
         try FileManager.default.copyItem(at: recorded, to: fixture.store.file("former"))
         let state = try #require(try fixture.store.load("former"))
-        let saved = try #require(state.checkpoint("step-3")?.progress?.session)
+        let saved = try #require(state.snapshot("step-3")?.progress?.session)
         #expect(saved.contains("tcp://203.0.113.1:2376"))
         let lab = try fixture.workspace(state.source)
         let result = try await HostSession(of: lab, content: saved)

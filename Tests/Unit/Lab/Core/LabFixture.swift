@@ -14,14 +14,15 @@ struct LabFixture {
 
     init(_ fleet: FakeFleet = FakeFleet()) { self.fleet = fleet }
 
-    func workspace(_ text: String) throws -> Workspace {
+    func workspace(_ text: String, isFresh: Bool = false) throws -> Workspace {
         let (topology, diagnostics) = TopologyReader.read(text)
         let valid = try #require(topology, "\(diagnostics)")
-        return Workspace(topology: valid, file: root.appending(path: "x.yaml"), source: text, fleet: fleet, store: store)
+        return Workspace(
+            topology: valid, file: root.appending(path: "x.yaml"), source: text, fleet: fleet, store: store, isFresh: isFresh)
     }
 
-    func up(_ text: String, options: LabUp.Options = .init(timeout: .seconds(2))) async throws -> LabUp.Summary {
-        try await LabUp(workspace(text), options: options).run()
+    func up(_ text: String, options: BuildOptions = .init(timeout: .seconds(2))) async throws -> BuildSummary {
+        try await MachineReconciler(workspace(text), options: options).run()
     }
 
     func down(_ name: String) async throws -> [String] { try await LabDown(name, fleet: fleet, store: store).run() }

@@ -67,7 +67,7 @@ extension Timeline {
         }
         var timeline = Timeline()
         timeline.observe(
-            SwarmSample(nodes: [SwarmNode(id: "n", hostname: "n", role: .manager)], services: services, tasks: tasks),
+            SwarmState(nodes: [SwarmNode(id: "n", hostname: "n", role: .manager)], services: services, tasks: tasks),
             names: Dictionary(entries.map { ($0.service, $0.service) }) { $1 }, at: 0)
         return timeline
     }

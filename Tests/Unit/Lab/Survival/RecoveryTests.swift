@@ -23,7 +23,7 @@ import Testing
         let service = SwarmService(id: "s", spec: ServiceSpec(name: "web"), updateStatus: update.map { .init(state: $0) })
         for (second, tasks) in (samples + Array(repeating: samples[samples.count - 1], count: 10)).enumerated() {
             recovery.observe(
-                SwarmSample(nodes: [SwarmNode(id: "n", hostname: "n", role: .manager)], services: [service], tasks: tasks),
+                SwarmState(nodes: [SwarmNode(id: "n", hostname: "n", role: .manager)], services: [service], tasks: tasks),
                 at: Double(second))
         }
         return recovery

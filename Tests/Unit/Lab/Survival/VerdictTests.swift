@@ -57,7 +57,7 @@ import Testing
         let task = SwarmTask(
             id: "t", spec: TaskSpec(), serviceID: "s", slot: 1, nodeID: "n", status: .init(state: "running"),
             desiredState: "running")
-        let sample = SwarmSample(
+        let sample = SwarmState(
             nodes: [SwarmNode(id: "n", hostname: "n", role: .manager)],
             services: [SwarmService(id: "s", spec: ServiceSpec(name: "shop_web"))], tasks: isRunning ? [task] : [])
         var recovery = Recovery(.init(tasks: ["shop_web": 1]), at: 10)
@@ -90,7 +90,7 @@ import Testing
                 status: .init(state: state, error: error),
                 desiredState: "running")
         }
-        let sample = SwarmSample(
+        let sample = SwarmState(
             nodes: [], services: services.map { SwarmService(id: $0.name, spec: ServiceSpec(name: $0.fullName)) }, tasks: tasks)
         var recovery = Recovery(.init(tasks: ["shop_db": 1, "shop_web": 1], lostNode: "n"), at: 0)
         for second in 0...9 { recovery.observe(sample, at: Double(second)) }

@@ -74,8 +74,9 @@ final class CachedProject: Sendable {
         try write(path, text.replacing(old, with: new))
     }
 
-    func workspace() throws -> Workspace {
-        var lab = try fixture.workspace(String(contentsOf: fixture.root.appending(path: "x.yaml"), encoding: .utf8))
+    func workspace(isFresh: Bool = false) throws -> Workspace {
+        let text = try String(contentsOf: fixture.root.appending(path: "x.yaml"), encoding: .utf8)
+        var lab = try fixture.workspace(text, isFresh: isFresh)
         lab.events = { [self] in if case .note(let text) = $0 { notes.withLock { $0.append(text) } } }
         return lab
     }
@@ -91,18 +92,17 @@ final class CachedProject: Sendable {
     }
 
     @discardableResult
-    func up(isFresh: Bool = false) async throws -> LabUp.Summary {
+    func up(isFresh: Bool = false) async throws -> BuildSummary {
         notes.withLock { $0 = [] }
-        var lab = try workspace()
-        lab.isFresh = isFresh
-        return try await LabStart(lab, options: LabUp.Options(timeout: .seconds(2))).run()
+        let lab = try workspace(isFresh: isFresh)
+        return try await LabBuilder(lab, options: BuildOptions(timeout: .seconds(2))).reach(.start).summary
     }
 
     func down() async throws { _ = try await fixture.down("shop") }
 
     /// Brings the lab up and takes it down.
     @discardableResult
-    func cycle() async throws -> LabUp.Summary {
+    func cycle() async throws -> BuildSummary {
         let summary = try await up()
         try await down()
         return summary

@@ -92,7 +92,7 @@ import Testing
         project.fixture.fleet.state.withLock { $0.publishedImages["registry.example/web:1"] = "sha256:1" }
         let lab = try project.workspace()
         let inputs = StepInputs(
-            lab: lab, setup: lab.topology.setup[0], before: SetupStage(key: StageKey()), environment: [:],
+            lab: lab, setup: lab.topology.setup[0], before: StepRecord(key: StepKey()), environment: [:],
             project: ProjectTree(of: lab))
         func changes(after edit: () throws -> Void) async throws -> [String] {
             let before = try await inputs.key(builds: true)
@@ -138,7 +138,7 @@ import Testing
         let project = try CachedProject()
         try await project.up()
         #expect(try await project.up().isNothing)
-        #expect(try LabCheckpoints(project.workspace()).all().isEmpty)
+        #expect(try SnapshotManager(project.workspace()).checkpoints().isEmpty)
         try project.edit("roles/web/main.yml", "one", "two")
         let edited = await #expect(throws: LabError.self) { try await project.up() }
         #expect(edited?.description.contains("roles/ has changed\nBring the lab up again") == true)
@@ -160,13 +160,12 @@ import Testing
 
     @Test func theStateBeforeTheStepsOfANewLabIsNotSavedAgain() async throws {
         let project = try CachedProject()
-        try await project.up()
-        var lab = try project.workspace()
-        lab.isNew = true
+        let lab = try project.workspace()
+        let start = try await LabBuilder(lab).reach(.start)
         let saved = project.fixture.fleet.state.withLock { $0.checkpoints.keys.sorted() }
-        try await LabReset(lab).prepareBeforeSteps()
-        _ = try await LabCheckpoints(lab).rewind(to: "step-1")
-        try await LabCheckpoints(lab).remove("step-1")
+        try await ResetPoints(lab).save(start)
+        _ = try await SnapshotManager(lab).rewind(to: "step-1")
+        try await SnapshotManager(lab).remove("step-1")
         #expect(project.fixture.fleet.state.withLock { $0.checkpoints.keys.sorted() } == saved)
         #expect(project.fixture.fleet.calls.count { $0.hasPrefix("checkpoint ") } == saved.count)
     }
@@ -220,7 +219,7 @@ import Testing
     @Test func aLabThatWasInterruptedOnItsWayIsRemovedFirst() async throws {
         let project = try CachedProject()
         try await project.up()
-        try project.fixture.store.update("shop") { $0.isInTransit = true }
+        try project.fixture.store.record(.parkingStarted, for: "shop")
         let summary = try await project.up()
         #expect(summary.created.count == 2 && summary.setupSteps == 3)
     }

@@ -74,10 +74,10 @@ import Testing
         try project.setUp(with: "cat ../one")
         try await project.shell("mkdir .git lab")
         let lab = try project.workspace(in: "lab")
-        _ = try await LabStart(lab).run()
+        _ = try await LabBuilder(lab).reach(.start).summary
         try await project.down()
         try project.write("one", "2")
-        #expect(try await LabStart(lab).run().setupSteps == 1)
+        #expect(try await LabBuilder(lab).reach(.start).summary.setupSteps == 1)
     }
 
     @Test(arguments: [
@@ -149,7 +149,7 @@ import Testing
             "git init --quiet $PWD.outside; cd $PWD.outside; \(commit); git worktree add --quiet $OLDPWD/tree")
         let lab = try project.workspace(in: "tree")
         for expected in [1, 0, 1] {
-            #expect(try await LabStart(lab).run().setupSteps == expected, "\(project.said)")
+            #expect(try await LabBuilder(lab).reach(.start).summary.setupSteps == expected, "\(project.said)")
             try await project.down()
             if expected == 0 { try await project.shell("cd tree; \(commit)") }
         }

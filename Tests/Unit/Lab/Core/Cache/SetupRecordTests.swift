@@ -15,9 +15,9 @@ import Testing
     @Test func `lab up repeats a set-up step that a rewind has undone`() async throws {
         let project = try CachedProject()
         try await project.up()
-        try await LabCheckpoints(project.workspace()).create("before")
+        try await SnapshotManager(project.workspace()).create("before")
         try await append(to: project)
-        let checkpoints = try LabCheckpoints(project.workspace())
+        let checkpoints = try SnapshotManager(project.workspace())
         try await checkpoints.create("after")
 
         _ = try await checkpoints.rewind(to: "before")
@@ -29,13 +29,14 @@ import Testing
 
     @Test func `a reset keeps a set-up step that is newer than its checkpoint`() async throws {
         let project = try CachedProject()
-        try await project.up()
-        try await LabReset(project.workspace()).prepareBeforeSteps()
-        try await LabReset(project.workspace()).prepare(at: .init(step: 1, name: "test"))
+        let run = RunScope(.borrowed)
+        let lab = try project.workspace().within(run)
+        try await ResetPoints(lab).save(LabBuilder(lab).reach(.start))
+        try await ResetPoints(lab).save(LabBuilder(lab).reach(.step(1)))
         try await append(to: project)
         let before = project.fixture.fleet.calls.count
 
-        for _ in 1...2 { #expect(try await LabReset(project.workspace()).run().method == .rewind) }
+        for _ in 1...2 { #expect(try await LabBuilder(project.workspace().within(run)).resetForTest().method == .rewind) }
         let commands = project.fixture.fleet.calls.dropFirst(before).filter { $0.contains("appended") || $0.contains("test red") }
         #expect(commands == ["worker-1$ appended", "manager-1$ test red"])
         #expect(try await project.up().isNothing)

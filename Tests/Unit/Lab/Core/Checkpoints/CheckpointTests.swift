@@ -8,10 +8,10 @@ import Testing
 @Suite struct CheckpointTests {
     let three = "name: three\nmanagers: {count: 3, names: \"m{n}\"}\n"
 
-    private func fixture(timeout: Duration = .seconds(60)) async throws -> (LabFixture, LabCheckpoints) {
+    private func fixture(timeout: Duration = .seconds(60)) async throws -> (LabFixture, SnapshotManager) {
         let fixture = LabFixture()
         _ = try await fixture.up(three)
-        return (fixture, LabCheckpoints(try fixture.workspace(three), timeout: timeout))
+        return (fixture, SnapshotManager(try fixture.workspace(three), timeout: timeout))
     }
 
     private func message(_ body: () async throws -> some Any) async -> String {
@@ -32,7 +32,7 @@ import Testing
         #expect(try await fixture.nodes(from: "m1") == nodes)
         #expect(try await fixture.fleet.machines().allSatisfy { $0.state == .running })
         #expect(back.recovery != nil)
-        #expect(try checkpoints.all().map(\.name) == ["well"], "it serves a second time")
+        #expect(try checkpoints.checkpoints().map(\.name) == ["well"], "it serves a second time")
         _ = try await checkpoints.rewind(to: "well")
     }
 
@@ -43,11 +43,11 @@ import Testing
         var lab = try fixture.workspace(three)
         lab.events = { if case .note(let text) = $0, text.contains("has changed since") { notes.add(text) } }
         fixture.fleet.state.withLock { $0.processor = "kernel 6.1" }
-        try await LabCheckpoints(lab).create("well")
-        _ = try await LabCheckpoints(lab).rewind(to: "well")
+        try await SnapshotManager(lab).create("well")
+        _ = try await SnapshotManager(lab).rewind(to: "well")
         #expect(notes.names.isEmpty)
         fixture.fleet.state.withLock { $0.processor = "kernel 6.12" }
-        _ = try await LabCheckpoints(lab).rewind(to: "well")
+        _ = try await SnapshotManager(lab).rewind(to: "well")
         #expect(notes.names.first?.contains("was saved with kernel 6.1,") == true)
     }
 
@@ -68,11 +68,10 @@ import Testing
         #expect(fixture.fleet.calls.suffix(3).dropLast().sorted() == waits)
         #expect(fixture.fleet.calls.last == "checkpoint well m1 m2 m3")
 
-        var state = try fixture.store.loadUp("three")
-        state.settings.isLight = true
-        try fixture.store.save(state)
+        var light = try fixture.workspace(three)
+        light.setLight()
         let calls = fixture.fleet.calls.count
-        try await checkpoints.create("light", whenIdle: true)
+        try await SnapshotManager(light).create("light", whenIdle: true)
         #expect(fixture.fleet.calls.count == calls + 1, "containers cannot be saved, so there is nothing to wait for")
     }
 
@@ -104,12 +103,13 @@ import Testing
         let control = try await fixture.fleet.swarm(of: "m1")
         let nodes = try await fixture.nodes(from: "m1")
         try await control.updateNode(nodes[2].id) { $0.role = "worker" }
-        try await checkpoints.create("a", progress: .init(step: 2, name: "second", captured: ["x": "1"], session: "x=1"))
-        let saved = try #require(try fixture.store.load("three")?.checkpoint("a"))
+        let progress = ScenarioProgress(step: 2, name: "second", captured: ["x": "1"], session: "x=1")
+        try await checkpoints.take(.init(kind: .declared, name: "a", progress: progress))
+        let saved = try #require(try fixture.store.load("three")?.snapshot("a"))
         #expect(saved.machines.map(\.name) == ["m1", "m2", "m3"])
         #expect(saved.machines.map(\.id) == (try await fixture.fleet.machines().map(\.id)))
         #expect(saved.swarm?.members.map(\.isManager) == [true, true, false])
-        #expect(saved.progress == .init(step: 2, name: "second", captured: ["x": "1"], session: "x=1"))
+        #expect(saved.progress == progress)
     }
 
     @Test func `rewind waits until the swarm has recovered`() async throws {
@@ -124,7 +124,7 @@ import Testing
         #expect(fixture.fleet.swarms.state.withLock { $0.late["m2"] } == 0)
         #expect(
             fixture.fleet.swarms.state.withLock { $0.infoRequests } == [:], "a ping shows that the machines are back")
-        #expect(try fixture.store.load("three")?.isComplete == true)
+        #expect(try fixture.store.load("three")?.phase == .up)
     }
 
     @Test func `rewind names the node that does not recover`() async throws {
@@ -138,7 +138,7 @@ import Testing
                 Inspect it with docker-machine ssh m1 docker node ls and lab logs three; \
                 lab up three repairs what it can
                 """)
-        #expect(try fixture.store.load("three")?.isComplete == false)
+        #expect(try fixture.store.load("three")?.phase == .incomplete)
     }
 
     @Test func `rewind ignores nodes that were down before`() async throws {
@@ -156,7 +156,7 @@ import Testing
         defer { fixture.end() }
         let text = "name: bare\ndefaults: {role: none}\nmachines: {a: , b: }\n"
         _ = try await fixture.up(text)
-        let checkpoints = LabCheckpoints(try fixture.workspace(text))
+        let checkpoints = SnapshotManager(try fixture.workspace(text))
         try await checkpoints.create("x")
         try await fixture.fleet.stop("a")
         #expect(try await checkpoints.rewind(to: "x").recovery == nil)
@@ -196,7 +196,7 @@ import Testing
         #expect(await message { try await checkpoints.create("a") }.contains("replace it with --replace"))
         #expect(fixture.fleet.calls.count { $0.hasPrefix("checkpoint") } == 1)
         let second = try await checkpoints.create("a", replaces: true)
-        #expect(try checkpoints.all().count == 1)
+        #expect(try checkpoints.checkpoints().count == 1)
         #expect(second.created >= first.created)
         #expect(fixture.fleet.calls.contains("removeCheckpoint a m1 m2 m3"))
     }
@@ -204,10 +204,10 @@ import Testing
     @Test func `checkpoints need a lab that is up`() async throws {
         let fixture = LabFixture()
         defer { fixture.end() }
-        let checkpoints = LabCheckpoints(try fixture.workspace(three))
+        let checkpoints = SnapshotManager(try fixture.workspace(three))
         for text in [
             await message { try await checkpoints.create("a") }, await message { try await checkpoints.rewind(to: "a") },
-            await message { try checkpoints.all() }, await message { try await checkpoints.remove("a") },
+            await message { try checkpoints.checkpoints() }, await message { try await checkpoints.remove("a") },
         ] { #expect(text == "lab \"three\" is not up (lab up three)") }
     }
 
@@ -216,7 +216,6 @@ import Testing
         defer { fixture.end() }
         try await checkpoints.create("a")
         try await fixture.fleet.remove("m2")
-        let before = try fixture.store.load("three")
         #expect(
             await message { try await checkpoints.rewind(to: "a") } == """
                 cannot rewind lab "three" to checkpoint "a": since then machine "m2" was removed; nothing was changed
@@ -224,9 +223,8 @@ import Testing
                 """)
         fixture.fleet.add("m2")
         #expect(await message { try await checkpoints.rewind(to: "a") }.contains("machine \"m2\" was recreated; nothing"))
-        var state = try #require(before)
-        state.machines.append("m4")
-        try fixture.store.save(state)
+        try fixture.store.record(.machineAdded("m4"), for: "three")
+        let state = try fixture.store.load("three")
         fixture.fleet.add("m4")
         #expect(
             await message { try await checkpoints.rewind(to: "a") }
@@ -262,7 +260,7 @@ import Testing
         fixture.fleet.state.withLock { $0.failing = ["checkpoint"] }
         #expect(await message { try await checkpoints.create("a") } == "no space left on device")
         #expect(fixture.fleet.state.withLock { $0.checkpoints.isEmpty }, "the part of m1 is removed again")
-        #expect(try fixture.store.load("three")?.checkpoints == [])
+        #expect(try fixture.store.load("three")?.snapshots == [])
     }
 
     @Test func `the next command removes a leftover checkpoint`() async throws {
@@ -270,13 +268,13 @@ import Testing
         defer { fixture.end() }
         fixture.fleet.state.withLock { $0.failing = ["checkpoint", "removeCheckpoint"] }
         #expect(await message { try await checkpoints.create("a") } == "no space left on device")
-        #expect(try fixture.store.load("three")?.checkpoints.map(\.isComplete) == [false])
-        #expect(try checkpoints.all().isEmpty)
+        #expect(try fixture.store.load("three")?.snapshots.map(\.isComplete) == [false])
+        #expect(try checkpoints.checkpoints().isEmpty)
         #expect(await message { try await checkpoints.rewind(to: "a") }.contains("has no checkpoints"))
         fixture.fleet.state.withLock { $0.failing = [] }
         _ = try await fixture.up(three)
         #expect(fixture.fleet.state.withLock { $0.checkpoints.isEmpty })
-        #expect(try fixture.store.load("three")?.checkpoints == [])
+        #expect(try fixture.store.load("three")?.snapshots == [])
         try await checkpoints.create("a")
     }
 
@@ -284,13 +282,12 @@ import Testing
         let (fixture, checkpoints) = try await fixture()
         defer { fixture.end() }
         // The state left by a killed process.
-        var state = try #require(try fixture.store.load("three"))
-        state.checkpoints = [Checkpoint(name: "a", machines: [.init("m1"), .init("gone")])]
-        try fixture.store.save(state)
+        let started = Snapshot(name: "a", kind: .manual, storedName: "a", machines: [.init("m1"), .init("gone")])
+        try fixture.store.record(.snapshotStarted(started), for: "three")
         try await fixture.fleet.checkpoint("a", of: ["m1"])
         try await checkpoints.create("a")
         #expect(fixture.fleet.calls.contains("removeCheckpoint a m1"))
-        #expect(try checkpoints.all().map(\.machines.count) == [3])
+        #expect(try checkpoints.checkpoints().map(\.machines.count) == [3])
         #expect(fixture.fleet.state.withLock { $0.checkpoints["a"]?.count } == 3)
     }
 
@@ -304,10 +301,10 @@ import Testing
                 cannot rewind lab "three" to checkpoint "a": no space left on device
                 The checkpoint still exists; try again with lab rewind three a
                 """)
-        #expect(try fixture.store.load("three")?.isComplete == false)
+        #expect(try fixture.store.load("three")?.phase == .incomplete)
         fixture.fleet.state.withLock { $0.failing = [] }
         _ = try await checkpoints.rewind(to: "a")
-        #expect(try fixture.store.load("three")?.isComplete == true)
+        #expect(try fixture.store.load("three")?.phase == .up)
     }
 
     @Test func `down removes checkpoints too`() async throws {
@@ -326,8 +323,17 @@ import Testing
         try await checkpoints.create("a")
         try await checkpoints.create("b")
         try await checkpoints.remove("a")
-        #expect(try checkpoints.all().map(\.name) == ["b"])
+        #expect(try checkpoints.checkpoints().map(\.name) == ["b"])
         #expect(fixture.fleet.state.withLock { $0.checkpoints.keys.sorted() } == ["b"])
+    }
+
+    @Test(arguments: ["cache-0123456789ab", "restart-0123456789ab", "step-1"])
+    func `a user's checkpoint is one whatever its name`(name: String) async throws {
+        let (fixture, checkpoints) = try await fixture()
+        defer { fixture.end() }
+        try await checkpoints.create(name)
+        for occasion in [Retention.newRun, .newSeries, .provisioning, .cacheHit] { try await checkpoints.prune(for: occasion) }
+        #expect(try checkpoints.checkpoints().map(\.name) == [name])
     }
 
     @Test func `a state file without checkpoints is readable`() throws {
@@ -339,6 +345,6 @@ import Testing
              "created": "2026-01-01T00:00:00Z", "isComplete": true}
             """
         try Data(old.utf8).write(to: fixture.store.folder.appending(path: "old.json"))
-        #expect(try fixture.store.load("old")?.checkpoints == [])
+        #expect(try fixture.store.load("old")?.snapshots == [])
     }
 }

@@ -115,7 +115,7 @@ import Testing
     @Test func `a suspended lab can be rewound and taken down`() async throws {
         let (fixture, suspension) = try await fixture()
         defer { fixture.end() }
-        let checkpoints = LabCheckpoints(try fixture.workspace(three))
+        let checkpoints = SnapshotManager(try fixture.workspace(three))
         try await checkpoints.create("a")
         _ = try await suspension.suspend()
         _ = try await checkpoints.rewind(to: "a")

@@ -29,7 +29,7 @@ import Testing
             "2-it/works?", text: "it does not", since: Date(timeIntervalSince1970: 1_700_000_000))
         #expect(record.rewind == "lab rewind k 2-it-works")
         #expect(record.notes.isEmpty)
-        #expect(fixture.store.labs().first?.checkpoint("2-it-works") != nil)
+        #expect(fixture.store.labs().first?.snapshot("2-it-works") != nil)
         #expect(record.folder?.lastPathComponent == "2-it-works-")
         #expect(
             try text(record.folder, "failure.txt")
@@ -86,11 +86,11 @@ import Testing
         ]
         for (text, expected) in names {
             #expect(ArtifactFolder.fileName(text) == expected.0)
-            #expect(Checkpoint.name(for: text) == expected.1)
+            #expect(Snapshot.name(for: text) == expected.1)
         }
         let long = String(repeating: "é/", count: 300) + "end"
         #expect(ArtifactFolder.fileName(long).utf8.count <= 200)
-        #expect(Names.isCheckpoint(Checkpoint.name(for: long)))
-        #expect(Checkpoint.name(for: long).hasSuffix("end"))
+        #expect(Names.isCheckpoint(Snapshot.name(for: long)))
+        #expect(Snapshot.name(for: long).hasSuffix("end"))
     }
 }

@@ -119,10 +119,10 @@ struct FaultListTests {
         _ = try await lab.up(Self.file)
         let workspace = try lab.workspace(Self.file)
         lab.fleet.state.withLock { $0.checkpointPause = .seconds(1) }
-        async let checkpoint = LabCheckpoints(workspace).create("exercise")
+        async let checkpoint = SnapshotManager(workspace).create("exercise")
         while !lab.fleet.calls.contains(where: { $0.hasPrefix("checkpoint") }) { try await Task.sleep(for: .milliseconds(10)) }
         try await Self.fault(verb, ["a"]).apply(to: workspace)
-        #expect(try LabCheckpoints(workspace).all().map(\.name) == ["exercise"])
+        #expect(try SnapshotManager(workspace).checkpoints().map(\.name) == ["exercise"])
         #expect(try await checkpoint.faults == [])
     }
 
@@ -140,7 +140,7 @@ struct FaultListTests {
         defer { lab.end() }
         _ = try await lab.up(Self.file)
         let workspace = try lab.workspace(Self.file)
-        let (list, checkpoints) = (FaultList(workspace), LabCheckpoints(workspace, timeout: .seconds(2)))
+        let (list, checkpoints) = (FaultList(workspace), SnapshotManager(workspace, timeout: .seconds(2)))
         _ = try await checkpoints.create("healthy")
         try await Self.fault(.pause, ["b"], [.process: "docker", .time: "60s"]).apply(to: workspace)
         _ = try await checkpoints.create("broken")

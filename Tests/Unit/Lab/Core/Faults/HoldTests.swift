@@ -106,7 +106,7 @@ struct HoldTests {
     @Test func `neither a checkpoint nor a suspension is saved during a hold`() async throws {
         try await withLab { lab, _ in
             try await Fault(.stall, ["b"]).apply(to: lab)
-            let error = await #expect(throws: LabError.self) { try await LabCheckpoints(lab).create("now") }
+            let error = await #expect(throws: LabError.self) { try await SnapshotManager(lab).create("now") }
             #expect(error?.description.contains(#"during the fault "stall b""#) == true)
             await #expect(throws: LabError.self) { try await LabSuspension(lab).suspend() }
         }
@@ -114,7 +114,7 @@ struct HoldTests {
 
     @Test func `a restored machine has the faults that are in force`() async throws {
         try await withLab { lab, fleet in
-            try await LabCheckpoints(lab).create("night")
+            try await SnapshotManager(lab).create("night")
             try await Fault(.cut, ["b"]).apply(to: lab)
             let error = await #expect(throws: LabError.self) {
                 try await Fault(.restore, ["b"], [.checkpoint: "nihgt"]).apply(to: lab)

@@ -9,8 +9,8 @@ import Testing
 
 @Suite struct GraphTests {
     /// A running lab with services and tasks. The last worker is stopped.
-    static func snapshot(managers: Int = 3, workers: Int = 4, extra: String = "") -> LabSnapshot {
-        var machines: [LabSnapshot.Machine] = []
+    static func snapshot(managers: Int = 3, workers: Int = 4, extra: String = "") -> SwarmState {
+        var machines: [SwarmState.Machine] = []
         for index in 1...(managers + workers) {
             let isManager = index <= managers
             let name = (isManager ? "manager-\(index)" : "worker-\(index - managers)") + extra
@@ -41,9 +41,11 @@ import Testing
         }
         tasks += (1..<count).map { task("g\($0)", of: "s2", on: "n\($0)") }
         tasks += [task("l", of: "s3", slot: 1, on: "n2")]
-        return LabSnapshot(
-            name: "ha-lab\(extra)", machines: machines, services: services, tasks: tasks,
-            networks: ["backend", "ingress"], isLive: true)
+        var state = SwarmState(nodes: machines.compactMap(\.node), services: services, tasks: tasks)
+        state.name = "ha-lab\(extra)"
+        state.machines = machines
+        state.networks = ["backend", "ingress"]
+        return state
     }
 
     private static func service(
@@ -90,7 +92,7 @@ import Testing
 
     @Test func `a lab that is not up is drawn from its file`() throws {
         let (topology, _) = TopologyReader.read("name: t\nmanagers: 1\nworkers: 2\n")
-        let svg = SVGGraph(LabSnapshot(try #require(topology))).document
+        let svg = SVGGraph(SwarmState(try #require(topology))).document
         #expect(svg.contains("from the lab file"))
         #expect(svg.contains(">worker-2<"))
     }

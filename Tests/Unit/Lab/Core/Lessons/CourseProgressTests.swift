@@ -42,7 +42,7 @@ import Testing
         #expect(labs.lockNames() == nil && course.instance(for: second, isContested: true) == "b")
         names.release()
         try FileManager.default.createDirectory(at: store.folder(of: "m"), withIntermediateDirectories: true)
-        try LabStore(root: store.root).save(LabState(name: "a", file: "", source: ""))
+        try LabStore(root: store.root).write(LabState(name: "a", file: "", source: ""))
         #expect(course.instance(for: first) == nil && course.instance(for: second) == "b")
     }
 }

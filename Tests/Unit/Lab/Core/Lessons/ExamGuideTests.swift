@@ -26,7 +26,7 @@ import Testing
         defer { lesson.lab.end() }
         var lab = try lesson.lab.workspace(Self.file)
         lab.topology = ExerciseChoice([1, 2, 3], allowsHelp: false).applied(to: lab.topology)
-        _ = try await LabUp(lab).run()
+        _ = try await MachineReconciler(lab).run()
         try await lesson.learn(in: lab, hasResult: hasResult) { try await body(lesson, $0) }
     }
 

@@ -7,8 +7,8 @@ import Testing
 
 @Suite(.timeLimit(.minutes(5))) struct ExerciseTestTests {
     /// Runs the steps without waiting for the time limits of checks.
-    private func run(_ lab: Workspace, _ options: LabRunner.Options = .init()) async throws -> RunReport {
-        try await VirtualClock.run { try await LabRunner(lab, options: options).run() }
+    private func run(_ lab: Workspace, _ options: ScenarioRun.Options = .init()) async throws -> RunReport {
+        try await VirtualClock.run { try await ScenarioRun(lab, options: options).run(from: Arrival(method: .keep)) }
     }
 
     /// Returns what `lab run` says about an exercise whose checks ignore the option of its solution.
@@ -25,8 +25,8 @@ import Testing
               - {on: a, run: list one}
             """)
         lab.setLight()
-        _ = try await LabUp(lab).run()
-        var options = LabRunner.Options()
+        _ = try await MachineReconciler(lab).run()
+        var options = ScenarioRun.Options()
         options.variants = variants ? try Pattern("^") : nil
         let results = try await run(lab, options).results
         guard case .failed(let reasons) = results[1].verdict else { return results[1].hasFailed ? results[1].complaint : "" }
@@ -75,7 +75,7 @@ import Testing
         let exercise = "text: x, on: a, run: create, timeout: 2s, check: {on: a, run: list}, alternatives: [\(alternative)]"
         var lab = try fixture.workspace("name: t\nmachines: {a: none}\nsteps: [{on: a, run: setup}, {\(exercise)}]")
         lab.setLight()
-        _ = try await LabUp(lab).run()
+        _ = try await MachineReconciler(lab).run()
         let reasons = try await run(lab).results[1].reasons
         #expect(reasons.last?.hasPrefix("expected alternative 1 of step 2 to succeed") == true)
         #expect(reasons.first?.contains(later) == true)
@@ -104,8 +104,8 @@ import Testing
             steps: [{on: a, run: clear}, {text: x, on: a, run: create one, check: {on: a, run: list, missing: none}}]
             """)
         lab.setLight()
-        _ = try await LabUp(lab).run()
-        var options = LabRunner.Options()
+        _ = try await MachineReconciler(lab).run()
+        var options = ScenarioRun.Options()
         options.variants = try Pattern("^")
         let verdict = try await run(lab, options).results[1].verdict
         #expect(verdict == .error(#"the variant "onex for one" could not run: the machine does not answer"#))
@@ -126,8 +126,8 @@ import Testing
         let exercise = "text: x, on: a, run: create one --force, check: {on: a, run: list, missing: none}"
         var lab = try fixture.workspace("name: t\nmachines: {a: none}\nsteps: [{on: a, run: clear}, {\(exercise)}]")
         lab.setLight()
-        _ = try await LabUp(lab).run()
-        var options = LabRunner.Options()
+        _ = try await MachineReconciler(lab).run()
+        var options = ScenarioRun.Options()
         options.variants = try Pattern("^")
         let report = try await run(lab, options)
         let complaint = report.results[1].complaint
@@ -171,7 +171,7 @@ import Testing
               - {text: x, break: {on: a, run: damage}, on: a, run: mend, alternatives: {run: sudo mend}, check: {on: a, run: ask}}
             """)
         lab.setLight()
-        _ = try await LabUp(lab).run()
+        _ = try await MachineReconciler(lab).run()
         #expect(try await run(lab).exitStatus == 0)
         #expect(state.withLock { $0.setups } == (isRestored ? 1 : 2))
     }
@@ -189,7 +189,7 @@ import Testing
         defer { fixture.end() }
         let puzzle = "text: x, break: {on: a, run: damage}, on: a, run: mend, check: {on: a, run: ask}"
         let lab = try fixture.workspace("name: t\nmachines: {a: none}\nsteps: [{\(puzzle)}]")
-        _ = try await LabUp(lab).run()
+        _ = try await MachineReconciler(lab).run()
         #expect(try await run(lab).results.last?.complaint.contains("all of them hold already") == true)
     }
 
@@ -200,8 +200,8 @@ import Testing
         var lab = try lesson.lab.workspace(
             "name: t\nmachines: {a: none}\nsteps: [{on: a, run: create one}, {name: p, \(puzzle)}, {name: q, \(puzzle)}]")
         lab.setLight()
-        _ = try await LabUp(lab).run()
-        var options = LabRunner.Options()
+        _ = try await MachineReconciler(lab).run()
+        var options = ScenarioRun.Options()
         options.variants = try Pattern("^q$")
         let passed = try await run(lab, options).results.filter { $0.verdict == .passed }
         #expect(passed.map(\.name) == ["create one", "q: healthy", "q: break 1", "q: broken", "q"])
@@ -218,7 +218,7 @@ import Testing
     @Test func `a search that would try nothing is refused`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }
-        var runner = LabRunner.Options()
+        var runner = ScenarioRun.Options()
         runner.variants = try Pattern("look")
         let run = LabRun(try lesson.lab.workspace(LessonFixture.lesson), options: .init(runner: runner))
         let error = await #expect(throws: LabError.self) { try await run.run() }

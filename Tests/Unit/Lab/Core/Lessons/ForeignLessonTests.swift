@@ -174,7 +174,7 @@ import Testing
         try FileManager.default.createDirectory(at: folder.appending(path: "web"), withIntermediateDirectories: true)
         try Data("{}".utf8).write(to: folder.appending(path: "web/index.json"))
         let store = LabStore(root: folder.appending(path: "store"))
-        try store.save(LabState(name: "web", file: "/nonexistent", source: "name: web\nmachines: {a: manager}\n"))
+        try store.write(LabState(name: "web", file: "/nonexistent", source: "name: web\nmachines: {a: manager}\n"))
         #expect(try LabLocator(directory: folder, store: store).find("web").topology.machines.map(\.name) == ["a"])
     }
 

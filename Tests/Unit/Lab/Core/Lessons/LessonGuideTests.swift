@@ -71,7 +71,7 @@ import Testing
                 topology: topology, file: workspace.file, source: workspace.source, fleet: workspace.fleet, store: workspace.store
             )
         }
-        _ = try await LabUp(workspace).run()
+        _ = try await MachineReconciler(workspace).run()
         let address = try #require(try await workspace.machines().first?.address)
         try await lesson.learn(in: workspace) { guide in
             try await lesson.wait("the first exercise") { $0.current == 0 && $0.phase == .learning }
@@ -165,7 +165,7 @@ import Testing
         _ = try await lesson.lab.up(text)
         try await lesson.learn(text) { guide in
             try await lesson.wait("a message without an exit status") { $0.missing == "This is not done yet." }
-            try await lesson.lab.fleet.kill("a")
+            try await lesson.lab.fleet.power.kill("a")
             await guide.use(language: "fr")
             try await lesson.wait("the obstacle") { $0.missing == "`a` est éteinte : démarrez-la." }
             _ = await guide.typedSolution()
@@ -257,7 +257,7 @@ import Testing
         var workspace = try lesson.lab.workspace(Self.puzzles)
         workspace.settings.seed = 3
         workspace.topology = try workspace.settings.applied(to: workspace.topology)
-        _ = try await LabUp(workspace).run()
+        _ = try await MachineReconciler(workspace).run()
         #expect(try lesson.lab.store.load("t")?.settings.seed == 3)
         try await lesson.learn(in: workspace) { _ in
             try await lesson.wait("the symptom") { $0.exercises.map(\.title) == ["Symptom"] && $0.missing == "gone" }

@@ -10,7 +10,7 @@ import Testing
             LessonFixture.lesson.replacing("steps:", with: "lesson: {\(settings)}\nsteps:")
                 .replacing("    run: create one\n", with: "    run: create one\n    \(first)\n"))
         lab.setLight()
-        _ = try await LabUp(lab).run()
+        _ = try await MachineReconciler(lab).run()
         return lab
     }
 
@@ -37,8 +37,8 @@ import Testing
         let lesson = LessonFixture()
         defer { lesson.lab.end() }
         let lab = try await lightLab(lesson, settings: "restartable: true", first: "afterRestart: {on: a, run: \(command)}")
-        try await LabCheckpoints(lab).create("step-3", progress: .init(step: 2, name: "one"))
-        _ = try await LabHistory(lab, for: .lesson).undo(toStep: 3)
+        try await SnapshotManager(lab).take(.before(stepAfter: .init(step: 2, name: "one"), drift: nil))
+        _ = try await LabBuilder(lab).reach(.step(2), from: .undoPoint()).progress
         #expect(lesson.names == (serves ? ["process"] : ["base", "one"]))
     }
 
@@ -46,18 +46,19 @@ import Testing
         let lesson = LessonFixture()
         defer { lesson.lab.end() }
         let lab = try await lightLab(lesson, settings: "restartable: true", first: "afterRestart: {on: a, run: list process}")
-        var options = LabRunner.Options()
+        var options = ScenarioRun.Options()
         options.triesUndo = true
-        let failed = try #require(await LabRunner(lab, options: options).run().results.first { $0.hasFailed })
+        let failed = try #require(
+            await ScenarioRun(lab, options: options).run(from: Arrival(method: .keep)).results.first { $0.hasFailed })
         #expect(failed.name == "look" && failed.complaint.contains("one: afterRestart 1"))
     }
 
     @Test func `a run with undos fails in a lesson that does not save light machines`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }
-        var options = LabRunner.Options()
+        var options = ScenarioRun.Options()
         options.triesUndo = true
-        let report = try await LabRunner(lightLab(lesson, settings: ""), options: options).run()
+        let report = try await ScenarioRun(lightLab(lesson, settings: ""), options: options).run(from: Arrival(method: .keep))
         #expect(report.results.first { $0.hasFailed }?.complaint.contains("restartable: true") == true)
     }
 
@@ -65,11 +66,11 @@ import Testing
         let lesson = LessonFixture()
         defer { lesson.lab.end() }
         let before = try lesson.lab.workspace(LessonFixture.lesson)
-        _ = try await LabUp(before).run()
-        try await LabCheckpoints(before).create("step-2", progress: .init(step: 1, name: "prepare"))
+        _ = try await MachineReconciler(before).run()
+        try await SnapshotManager(before).take(.before(stepAfter: .init(step: 1, name: "prepare"), drift: nil))
         let lab = try lesson.lab.workspace(LessonFixture.lesson.replacing("{role: none}", with: "{role: none}, b: {role: none}"))
-        _ = try await LabUp(lab).run()
-        _ = try await LabHistory(lab, for: .lesson).undo(toStep: 2)
+        _ = try await MachineReconciler(lab).run()
+        _ = try await LabBuilder(lab).reach(.step(1), from: .undoPoint()).progress
         #expect(try await lab.machines().map(\.name) == ["a"])
         #expect(lesson.lab.fleet.calls.count { $0 == "create a" } == 1)
     }
@@ -80,9 +81,9 @@ import Testing
         defer { fixture.end() }
         let lab = try fixture.workspace(
             "name: t\nstrict: true\nmachines: {a: none}\nsteps: [{fault: {heal: a}, proof: \(isProof)}, {text: Look}]")
-        _ = try await LabUp(lab).run()
-        #expect(try await LabRunner(lab).run().results[0].hasFailed)
-        #expect(try await LabHistory(lab, for: .lesson).undo(toStep: 2).step == 1)
+        _ = try await MachineReconciler(lab).run()
+        #expect(try await ScenarioRun(lab).run(from: Arrival(method: .keep)).results[0].hasFailed)
+        #expect(try await LabBuilder(lab).reach(.step(1), from: .undoPoint()).progress.step == 1)
     }
 
     @Test func `the work of a learner who was ahead is saved, too`() async throws {
@@ -93,7 +94,7 @@ import Testing
         lesson.names = ["one"]
         try await lesson.learn(in: lab) { _ in
             try await lesson.wait("the second exercise") { $0.current == 1 && $0.missing != nil }
-            #expect(try LabCheckpoints(lab).all().map(\.name) == ["step-3"])
+            #expect(try SnapshotManager(lab).checkpoints().map(\.name) == ["step-3"])
         }
     }
 
@@ -101,7 +102,7 @@ import Testing
         let lesson = LessonFixture()
         defer { lesson.lab.end() }
         let lab = try lesson.lab.workspace(LessonFixture.lesson)
-        _ = try await LabUp(lab).run()
+        _ = try await MachineReconciler(lab).run()
         try await lesson.learn(in: lab) { guide in
             try await lesson.wait("the first exercise") { $0.missing != nil }
             lesson.names = ["one"]
@@ -109,7 +110,7 @@ import Testing
             lesson.names = []
             await guide.send(.undo(to: 0))
             try await lesson.wait("the undo") { $0.rewinds == 1 && $0.phase == .learning }
-            #expect(try LabCheckpoints(lab).all().map(\.name) == ["step-2"])
+            #expect(try SnapshotManager(lab).checkpoints().map(\.name) == ["step-2"])
         }
     }
 
@@ -118,7 +119,7 @@ import Testing
         defer { lesson.lab.end() }
         var lab = try lesson.lab.workspace(LessonFixture.lesson.replacing("run: create base", with: "run: list never, until: 1h"))
         lab.topology = ExerciseChoice([1, 3], allowsHelp: false).applied(to: lab.topology)
-        _ = try await LabUp(lab).run()
+        _ = try await MachineReconciler(lab).run()
         try await lesson.learn(in: lab) { guide in
             try await lesson.wait("the preparation") { !$0.exercises.isEmpty }
             for command in [LessonGuide.Command.undo(to: 1), .skip] { await guide.send(command) }

@@ -28,7 +28,7 @@ import Testing
         let notes = Mutex<[String]>([])
         var workspace = try fixture.workspace(lab)
         workspace.events = { event in if case .note(let text) = event { notes.withLock { $0.append(text) } } }
-        _ = try await LabUp(workspace, options: .init(timeout: .seconds(2))).run()
+        _ = try await MachineReconciler(workspace, options: .init(timeout: .seconds(2))).run()
         return notes.withLock { $0 }
     }
 

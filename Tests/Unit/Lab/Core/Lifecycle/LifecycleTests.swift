@@ -38,7 +38,7 @@ import Testing
             fixture.fleet.swarms.calls.first
                 == "init m1 192.168.99.\(try await fixture.fleet.machines()[0].address?.split(separator: ".").last ?? ""):2377")
         #expect(fixture.fleet.state.withLock { $0.requests }.allSatisfy { $0.memoryMiB == 512 })
-        #expect(try fixture.store.load("three")?.isComplete == true)
+        #expect(try fixture.store.load("three")?.phase == .up)
     }
 
     @Test func `a second up changes nothing`() async throws {
@@ -423,9 +423,9 @@ import Testing
         // The state during a run is what a killed one leaves.
         let during = Mutex<LabState?>(nil)
         _ = try await LabRun(lab) { _ in try during.withLock { $0 = try lab.store.load(lab.name) } }.run()
-        _ = try await LabUp(lab).run()
-        try lab.store.save(#require(during.withLock { $0 }))
-        if isAdopted { _ = try await LabUp(lab).run() }
+        _ = try await MachineReconciler(lab).run()
+        try lab.store.write(#require(during.withLock { $0 }))
+        if isAdopted { _ = try await MachineReconciler(lab).run() }
         try await LabDown(lab.name, fleet: lab.fleet, store: lab.store).runIfAbandoned()
         #expect(fixture.fleet.names == (isAdopted ? ["a"] : []))
     }
@@ -433,7 +433,7 @@ import Testing
     @Test func `down removes machines whose creation was interrupted`() async throws {
         let fixture = LabFixture()
         defer { fixture.end() }
-        try fixture.store.save(LabState(name: "killed", file: "", source: "", machines: ["a"]))
+        try fixture.store.write(LabState(name: "killed", file: "", source: "", machines: ["a"]))
         fixture.fleet.state.withLock { $0.incomplete = ["a"] }
         _ = try await LabDown("killed", fleet: fixture.fleet, store: fixture.store).run()
         #expect(fixture.fleet.state.withLock { $0.incomplete.isEmpty })

@@ -49,23 +49,22 @@ import Testing
         let fixture = LabFixture()
         defer { fixture.end() }
         _ = try await fixture.up(lab)
-        var state = try #require(try fixture.store.load("peers"))
-        state.logins = nil
-        try fixture.store.save(state)
-        let checkpoints = LabCheckpoints(try fixture.workspace(lab))
+        func shiftKey(by seconds: Double) throws {
+            var key = try fixture.store.loadUp("peers").logins
+            key?.date += seconds
+            try fixture.store.record(.loginsChanged(key), for: "peers")
+        }
+        try fixture.store.record(.loginsChanged(nil), for: "peers")
+        let checkpoints = SnapshotManager(try fixture.workspace(lab))
         try await checkpoints.create("old")
         _ = try await fixture.up(lab)
         #expect(logins(fixture).count == 4)
         // The state has whole seconds.
-        state = try #require(try fixture.store.load("peers"))
-        state.logins?.date += 2
-        try fixture.store.save(state)
+        try shiftKey(by: 2)
         _ = try await checkpoints.rewind(to: "old")
         #expect(logins(fixture).count == 6)
         try await checkpoints.create("new")
-        state = try #require(try fixture.store.load("peers"))
-        state.logins?.date -= 60
-        try fixture.store.save(state)
+        try shiftKey(by: -60)
         _ = try await checkpoints.rewind(to: "new")
         #expect(logins(fixture).count == 6)
     }
@@ -92,7 +91,7 @@ import Testing
         let notes = Mutex<[String]>([])
         var workspace = try fixture.workspace(lab)
         workspace.events = { if case .note(let text) = $0 { notes.withLock { $0.append(text) } } }
-        _ = try await LabUp(workspace).run()
+        _ = try await MachineReconciler(workspace).run()
         #expect(notes.withLock { $0 }.last?.contains("no space left on device. lab up peers tries again") == true)
         #expect(try fixture.store.load("peers")?.logins == nil)
         fixture.fleet.state.withLock { $0.failing = [] }

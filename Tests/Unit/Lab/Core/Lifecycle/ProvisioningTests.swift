@@ -31,15 +31,15 @@ struct ProvisioningTests {
         defer { lab.end() }
         _ = try await lab.up(Self.file())
         let changed = try lab.workspace(Self.file("sysctl -w vm.swappiness=1"))
-        try await LabCheckpoints(changed).create("old")
-        try await LabCheckpoints(changed).create("step-1", progress: .start)
+        try await SnapshotManager(changed).create("old")
+        try await SnapshotManager(changed).take(.before(stepAfter: .start, drift: nil))
         #expect(try await MachineChanges(changed).description()?.contains("lab provision t") == true)
         _ = try await LabProvisioning(changed).run(on: ["z", "a"])
         #expect(try await MachineChanges(changed).description()?.contains("file:\n  m: provision\n") == true)
         _ = try await LabProvisioning(changed).run(on: ["m"])
         #expect(try await MachineChanges(changed).description() == nil)
-        #expect(try LabCheckpoints(changed).all().map(\.name) == ["old"])
-        _ = try await LabCheckpoints(changed).rewind(to: "old")
+        #expect(try SnapshotManager(changed).checkpoints().map(\.name) == ["old"])
+        _ = try await SnapshotManager(changed).rewind(to: "old")
         #expect(try await MachineChanges(changed).description()?.contains("z: provision") == true)
     }
 

@@ -13,19 +13,19 @@ import Testing
         let file = "name: one\nmanagers: 1\nworkers: 1\n"
         _ = try await lab.up(file)
         let workspace = try lab.workspace(file)
-        let (states, sink) = AsyncStream<LiveLab>.makeStream()
+        let (states, sink) = AsyncStream<SwarmState>.makeStream()
         let watch = Task { try await LabWatch(workspace).run { sink.yield($0) } }
         defer { watch.cancel() }
         var iterator = states.makeAsyncIterator()
-        func next(where condition: (LiveLab) -> Bool) async -> LiveLab? {
+        func next(where condition: (SwarmState) -> Bool) async -> SwarmState? {
             while let state = await iterator.next() { if condition(state) { return state } }
             return nil
         }
-        let ready = try #require(await next { $0.swarm == .ready })
+        let ready = try #require(await next { $0.status == .ready })
         #expect(ready.machines.map(\.name) == ["manager-1", "worker-1"])
         #expect(ready.machines.map { $0.node?.status.state } == ["ready", "ready"])
-        try await lab.fleet.kill("manager-1")
-        let off = try #require(await next { $0.swarm == .unreachable && $0.machines[0].machine?.state == .stopped })
+        try await lab.fleet.power.kill("manager-1")
+        let off = try #require(await next { $0.status == .unreachable && $0.machines[0].machine?.state == .stopped })
         #expect(off.machines[1].node != nil)
     }
 
@@ -41,35 +41,36 @@ import Testing
                 try await Task.sleep(for: .seconds(3600))
             }
         }
-        let (states, sink) = AsyncStream<LiveLab>.makeStream()
+        let (states, sink) = AsyncStream<SwarmState>.makeStream()
         let watch = Task { try await LabWatch(workspace).run { sink.yield($0) } }
         defer { watch.cancel() }
         #expect(await states.contains { $0.machines[1].machine?.state == .stopped })
     }
 
     @Test(arguments: [
-        (nil, LiveLab.Swarm.ready, ["manager", "none"]),
+        (nil, SwarmState.Status.ready, ["manager", "none"]),
         ("This node is not a swarm manager.", .none, ["none", "none"]),
         ("Swarm is encrypted and needs to be unlocked before it can be used.", .unreachable, ["manager", "worker"]),
     ])
-    func `a machine has a role for as long as it is a node`(refusal: String?, swarm: LiveLab.Swarm, roles: [String]) async throws
+    func `a machine has a role for as long as it is a node`(refusal: String?, swarm: SwarmState.Status, roles: [String])
+        async throws
     {
         let lab = LabFixture()
         defer { lab.end() }
         let file = "name: one\nmanagers: 1\nworkers: 1\n"
         _ = try await lab.up(file)
         let workspace = try lab.workspace(file)
-        let (states, sink) = AsyncStream<LiveLab>.makeStream()
+        let (states, sink) = AsyncStream<SwarmState>.makeStream()
         let watch = Task { try await LabWatch(workspace).run { sink.yield($0) } }
         defer { watch.cancel() }
-        let worker = try #require(await states.first { $0.swarm == .ready }?.machines[1].node)
+        let worker = try #require(await states.first { $0.status == .ready }?.machines[1].node)
         if let refusal {
             lab.fleet.state.withLock { $0.beforeConnection = { throw APIError(503, refusal) } }
         } else {
-            try await lab.fleet.swarm(of: "manager-1").removeNode(worker.id, force: true)
+            try await lab.fleet.engines.swarm(of: "manager-1").removeNode(worker.id, force: true)
         }
-        let changed = try #require(await states.first { $0.swarm != .ready || $0.machines[1].node == nil })
-        #expect(changed.swarm == swarm)
+        let changed = try #require(await states.first { $0.status != .ready || $0.machines[1].node == nil })
+        #expect(changed.status == swarm)
         #expect(changed.machines.map(\.role.rawValue) == roles)
     }
 
@@ -83,6 +84,6 @@ import Testing
             task("kept", desired: "running", age: 60),
             SwarmTask(id: "job", status: .init(timestamp: Timestamp(nanoseconds: 0), state: "running"), desiredState: "complete"),
         ]
-        #expect(LiveLab.current(all, now: Date(timeIntervalSince1970: 1000)).map(\.id) == ["new", "kept", "job"])
+        #expect(SwarmState.current(all, now: Date(timeIntervalSince1970: 1000)).map(\.id) == ["new", "kept", "job"])
     }
 }

@@ -15,7 +15,7 @@ import Testing
         defer { fixture.end() }
         _ = try await fixture.up(lab)
         try await fixture.fleet.kill("w2")
-        let snapshot = try await LabSnapshot.capture(fixture.workspace(lab))
+        let snapshot = try await SwarmState.capture(fixture.workspace(lab))
         #expect(snapshot.isLive)
         #expect(snapshot.machines.map(\.name) == ["m1", "w1", "w2"])
         #expect(snapshot.machines.map { $0.node?.status.state } == ["ready", "ready", "down"])
@@ -84,7 +84,7 @@ import Testing
         defer { fixture.end() }
         let state = LabState(
             name: "a", file: "/x/a.yaml", source: "name: a\n", machines: ["m"], created: Date(timeIntervalSince1970: 1000))
-        try fixture.store.save(state)
+        try fixture.store.write(state)
         #expect(try fixture.store.load("a") == state)
         #expect(fixture.store.owner(of: "m") == "a")
         let folder = try FileManager.default.attributesOfItem(atPath: fixture.store.folder.path)[.posixPermissions] as? Int
@@ -98,8 +98,9 @@ import Testing
     @Test func `a damaged lab state never crashes the reader`() throws {
         let fixture = LabFixture()
         defer { fixture.end() }
-        let checkpoint = Checkpoint(name: "c", machines: [.init("m", id: "1")], progress: .init(step: 1, name: "s"))
-        try fixture.store.save(LabState(name: "a", file: "/x", source: "name: a\n", machines: ["m"], checkpoints: [checkpoint]))
+        let checkpoint = Snapshot(
+            name: "c", kind: .step, storedName: "c", machines: [.init("m", id: "1")], history: History(lastRecord: 1))
+        try fixture.store.write(LabState(name: "a", file: "/x", source: "name: a\n", machines: ["m"], snapshots: [checkpoint]))
         let file = fixture.store.folder.appending(path: "a.json")
         let valid = Array(try Data(contentsOf: file))
         for seed: UInt64 in 1...300 {

@@ -59,7 +59,7 @@ import Testing
         let late = LabFixture(fleet)
         defer { late.end() }
         let workspace = try late.workspace(text)
-        _ = try await LabUp(workspace).run()
+        _ = try await MachineReconciler(workspace).run()
         fleet.swarms.state.withLock { $0.late = ["m3": 0] }
         var watched = workspace
         watched.events = { event in
@@ -125,7 +125,7 @@ import Testing
         let fixture = tutorialFixture()
         defer { fixture.end() }
         #expect(try await report(tutorial, fixture, options: .init(runner: .init(createsCheckpoints: true))).exitStatus == 0)
-        let saved = try LabCheckpoints(fixture.workspace(tutorial)).all()
+        let saved = try SnapshotManager(fixture.workspace(tutorial)).checkpoints()
         #expect(saved.map(\.name) == ["step-1", "step-2", "step-3", "step-4"])
         #expect(saved.map { $0.progress?.step } == [0, 1, 2, 3])
         #expect(saved.map { $0.progress?.name } == ["", "one", "two", "three"])
@@ -156,11 +156,11 @@ import Testing
         defer { fixture.end() }
         let options = LabRun.Options(runner: .init(createsCheckpoints: true))
         _ = try await report(tutorial, fixture, options: options)
-        try await LabCheckpoints(fixture.workspace(tutorial)).create("mine")
+        try await SnapshotManager(fixture.workspace(tutorial)).create("mine")
         var only = options
         only.runner.only = try Pattern("^one$")
         _ = try await report(tutorial, fixture, options: only)
-        #expect(try LabCheckpoints(fixture.workspace(tutorial)).all().map(\.name) == ["mine", "step-1"])
+        #expect(try SnapshotManager(fixture.workspace(tutorial)).checkpoints().map(\.name) == ["mine", "step-1"])
     }
 
     @Test func `a run only continues from a matching checkpoint`() async throws {
@@ -171,7 +171,7 @@ import Testing
         }
         #expect(notUp?.description == "lab \"t\" is not up (lab up t)")
         _ = try await report(tutorial, fixture, options: .init(runner: .init(createsCheckpoints: true)))
-        try await LabCheckpoints(fixture.workspace(tutorial)).create("mine")
+        try await SnapshotManager(fixture.workspace(tutorial)).create("mine")
         let byHand = await #expect(throws: LabError.self) {
             _ = try await report(tutorial, fixture, options: .init(from: "mine"))
         }
@@ -231,7 +231,7 @@ import Testing
         let workspace = try fixture.workspace(text)
         let report = try await LabRun(workspace, options: .init(runner: .init(createsCheckpoints: true))).run()
         #expect(report.exitStatus == 0)
-        #expect(try LabCheckpoints(workspace).all().map(\.name) == ["step-1", "step-2", "step-3", "step-4"])
+        #expect(try SnapshotManager(workspace).checkpoints().map(\.name) == ["step-1", "step-2", "step-3", "step-4"])
     }
 
     @Test func `a failed checkpoint fails its step`() async throws {

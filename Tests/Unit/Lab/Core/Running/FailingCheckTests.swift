@@ -104,6 +104,8 @@ struct FailingCheckTests {
         let text =
             "name: t\nstrict: \(isStrict)\nmachines: {a: manager, b: worker}\nsteps:\n" + steps.map { "  - \($0)\n" }.joined()
         _ = try await fixture.up(text)
-        return try await LabRunner(fixture.workspace(text), options: .init(continues: true, scripts: scripts)).run().results
+        return try await ScenarioRun(fixture.workspace(text), options: .init(continues: true, scripts: scripts)).run(
+            from: Arrival(method: .keep)
+        ).results
     }
 }

@@ -14,17 +14,18 @@ import Testing
             steps: steps)
     }
 
-    private func run(_ steps: [Step], _ fleet: FakeFleet, options: LabRunner.Options = .init()) async throws -> RunReport {
+    private func run(_ steps: [Step], _ fleet: FakeFleet, options: ScenarioRun.Options = .init()) async throws -> RunReport {
         try await run(topology(steps), fleet, options: options)
     }
 
-    private func run(_ topology: Topology, _ fleet: FakeFleet, options: LabRunner.Options = .init()) async throws -> RunReport {
+    private func run(_ topology: Topology, _ fleet: FakeFleet, options: ScenarioRun.Options = .init()) async throws -> RunReport {
         let fixture = LabFixture(fleet)
         try FileManager.default.createDirectory(at: fixture.root, withIntermediateDirectories: true)
         defer { fixture.end() }
         let lab = Workspace(
             topology: topology, file: fixture.root.appending(path: "x.yaml"), source: "", fleet: fleet, store: fixture.store)
-        return try await LabRunner(lab, options: options).run()
+        try fixture.store.write(LabState(name: lab.name, file: lab.file.path, source: ""))
+        return try await ScenarioRun(lab, options: options).run(from: Arrival(method: .keep))
     }
 
     @Test func `a command reaches its machine unchanged`() async throws {

@@ -28,7 +28,7 @@ import Testing
         topology.isLight = isLight
         let workspace = Workspace(
             topology: topology, file: parsed.file, source: lab, fleet: fixture.fleet, store: fixture.store)
-        let runner = LabRunner.Options(failures: .init(savesMachines: savesMachines), scripts: scripts)
+        let runner = ScenarioRun.Options(failures: .init(savesMachines: savesMachines), scripts: scripts)
         return try await LabRun(workspace, options: .init(runner: runner)).run()
     }
 
@@ -69,9 +69,8 @@ import Testing
         defer { try? FileManager.default.removeItem(at: folder) }
         try FileManager.default.createDirectory(at: folder.appending(path: "x.sh"), withIntermediateDirectories: true)
         try Data().write(to: folder.appending(path: "t[1].sh"))
-        #expect(throws: LabError("--each: no file matches \"*x.sh\" in \(folder.path)")) {
-            try ScriptSelection.files(["*x.sh"], in: folder)
-        }
+        let error = #expect(throws: LabError.self) { try ScriptSelection.files(["*x.sh"], in: folder) }
+        #expect(error?.description == "--each: no file matches \"*x.sh\" in \(folder.path)")
         #expect(try ScriptSelection.files(["t[1].sh"], in: folder).map(\.path) == [folder.path + "/t[1].sh"])
         #expect(
             try ScriptSelection.files([folder.path + "/t*"], in: URL(filePath: "/")).map(\.path) == [folder.path + "/t[1].sh"])

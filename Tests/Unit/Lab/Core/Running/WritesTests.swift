@@ -18,7 +18,7 @@ struct WritesTests {
         _ = try await fixture.up(text)
         var lab = try fixture.workspace(text)
         lab.setLight(isLight)
-        return try #require(try await LabRunner(lab).run().results.last)
+        return try #require(try await ScenarioRun(lab).run(from: Arrival(method: .keep)).results.last)
     }
 
     private static let waiting = "{on: host, run: 'test $(wc -l <numbers) -ge 3', until: {within: 2m, every: 50ms}}"

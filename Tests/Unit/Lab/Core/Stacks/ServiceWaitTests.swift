@@ -84,7 +84,7 @@ import Testing
         let fixture = fixture(answering: "")
         defer { fixture.end() }
         let lab = try await lab(in: fixture, state: "complete")
-        let sample = try #require(await SwarmSample(of: lab))
+        let sample = try #require(await SwarmState(fromManagerOf: lab))
         var node = try #require(sample.nodes.first)
         node.status.address = address
         node.description.hostname = hostname

@@ -7,7 +7,7 @@ import Processes
 @testable import LabSurvival
 
 /// Machines whose commands, power switches and swarm go through a deck.
-struct TapedFleet: FleetDecorator {
+struct TapedFleet: Shells, MachinePower, EngineAccess {
     private struct Output: Codable {
         let status: Int32
         let text: String
@@ -16,6 +16,28 @@ struct TapedFleet: FleetDecorator {
 
     let fleet: any Fleet
     let deck: any Deck
+
+    var composed: ComposedFleet {
+        var composed = ComposedFleet(fleet)
+        composed.shells = self
+        composed.power = self
+        composed.engines = self
+        return composed
+    }
+
+    func runOnHost(
+        _ command: String, directory: URL, environment: LabEnvironment, input: Data?, timeout: Duration,
+        output: @escaping OutputHandler
+    ) async throws -> CommandResult {
+        try await fleet.shells.runOnHost(
+            command, directory: directory, environment: environment, input: input, timeout: timeout, output: output)
+    }
+
+    func shell(on name: String, asRoot: Bool) async throws -> Int32 { try await fleet.shells.shell(on: name, asRoot: asRoot) }
+    func sshConfiguration(of name: String) async throws -> String { try await fleet.shells.sshConfiguration(of: name) }
+    func consoleTail(of name: String) async -> String? { await fleet.shells.consoleTail(of: name) }
+    func revive(_ name: String) async throws -> Bool { try await fleet.power.revive(name) }
+    func environment(of name: String) async throws -> [String: String] { try await fleet.engines.environment(of: name) }
 
     func run(
         _ command: String, on name: String, input: Data?, timeout: Duration, output: @escaping OutputHandler
@@ -28,16 +50,16 @@ struct TapedFleet: FleetDecorator {
         let isForManager = title.contains(#/^(docker (service (update|rollback)|node)|break-release) /#)
         let isAction = isForManager || title.contains(#/^(fault$|docker kill |isolate )/#)
         let answer = try await deck.call("\(isForManager ? "a manager" : name): \(title)", isAction: isAction) {
-            let result = try await fleet.run(command, on: name, input: input, timeout: timeout, output: output)
+            let result = try await fleet.shells.run(command, on: name, input: input, timeout: timeout, output: output)
             return Output(status: result.status, text: result.text, errorText: result.errorText)
         }
         return CommandResult(
             status: answer.status, standardOutput: Data(answer.text.utf8), standardError: Data(answer.errorText.utf8))
     }
 
-    func start(_ name: String) async throws { try await act("start \(name)") { try await fleet.start(name) } }
-    func stop(_ name: String) async throws { try await act("stop \(name)") { try await fleet.stop(name) } }
-    func kill(_ name: String) async throws { try await act("kill \(name)") { try await fleet.kill(name) } }
+    func start(_ name: String) async throws { try await act("start \(name)") { try await fleet.power.start(name) } }
+    func stop(_ name: String) async throws { try await act("stop \(name)") { try await fleet.power.stop(name) } }
+    func kill(_ name: String) async throws { try await act("kill \(name)") { try await fleet.power.kill(name) } }
     func swarm(of name: String) async throws -> any SwarmClient { TapedSwarm(manager: name, fleet: fleet, deck: deck) }
 
     /// Returns the name of a script with its arguments, so that a tape outlasts an edit of the script. The name of a marker is random.
@@ -78,7 +100,7 @@ struct TapedSwarm: SwarmClient {
 
     func nodesServicesAndTasks() async throws -> ([SwarmNode], [SwarmService], [SwarmTask]) {
         let sample = try await deck.call(Self.key, isAction: false) {
-            let (nodes, services, tasks) = try await fleet.swarm(of: manager).nodesServicesAndTasks()
+            let (nodes, services, tasks) = try await fleet.engines.swarm(of: manager).nodesServicesAndTasks()
             return Sample(nodes: nodes, services: services, tasks: tasks)
         }
         return (sample.nodes, sample.services, sample.tasks)

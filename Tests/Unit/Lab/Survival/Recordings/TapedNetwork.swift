@@ -17,7 +17,7 @@ final class TapedNetwork: ProbeNetwork {
     func attach(_ deck: any Deck, to lab: Workspace) async throws -> Workspace {
         let names = Dictionary(uniqueKeysWithValues: try await lab.endpoints().map { ($0.address, $0.name) })
         route.withLock { $0 = Route(deck: deck, names: names) }
-        let fleet = TapedFleet(fleet: lab.fleet, deck: deck)
+        let fleet = TapedFleet(fleet: lab.fleet, deck: deck).composed
         return Workspace(topology: lab.topology, file: lab.file, source: lab.source, fleet: fleet, store: lab.store)
     }
 

@@ -74,7 +74,7 @@ final class SwarmPlayer: TrialSwarm {
         let fleet = FakeFleet(machines: layout.nodes.map(\.name))
         lab = Workspace(topology: topology, file: folder, source: "", fleet: fleet, store: LabStore(root: folder))
         state = Mutex(State(tapes: tapes))
-        try lab.store.save(LabState(name: lab.name, file: "", source: "", machines: layout.nodes.map(\.name), isComplete: true))
+        try lab.store.write(LabState(name: lab.name, file: "", source: "", machines: layout.nodes.map(\.name), phase: .up))
     }
 
     /// The calls that this run has made and the real one has not, and the reverse.

@@ -1,0 +1,22 @@
+import MachineHost
+
+/// The position that a ``LabBuilder`` has brought the machines to, and the way by which it got there.
+public struct Arrival: Sendable {
+    public enum Method: String, Sendable, Encodable {
+        /// The lab was up, and has kept its machines.
+        case keep
+        case rewind
+        /// The machines are new, or come from the cache.
+        case recreate
+    }
+
+    public let method: Method
+    public internal(set) var summary = BuildSummary()
+    /// Has the values that the steps have captured, and the session of their commands on the host.
+    public internal(set) var progress = ScenarioProgress.start
+    var drift = Drift.none
+    let started = Instant.now
+
+    /// True if nobody can have touched the machines, because this command has created them.
+    var isPristine: Bool { method == .recreate }
+}

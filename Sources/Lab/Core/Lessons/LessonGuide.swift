@@ -379,6 +379,7 @@ public actor LessonGuide {
         return try await interruptibly(.solving) { [lab, runner, number, before = values] in
             let lock = try await lab.waitForLock()
             defer { lock.release() }
+            try? lab.record(.drifted(.steps))
             var values = before
             return (try await runner.run(step, number: number, values: &values), values)
         }

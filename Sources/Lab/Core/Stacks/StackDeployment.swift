@@ -100,7 +100,7 @@ public struct StackDeployment: Sendable {
                 + "If something else is missing in the new swarm: keep the swarm with --keep, create it there, and try again"
             let isHelpful = lab.isTemporary && DockerFailure(deployed.errorText) == .objectNotFound
             let reason = stack.secrets.masking(deployed.errorText.trimmed)
-            throw LabError("the stack is refused: \(reason)", code: .stackRejected, advice: isHelpful ? hint : nil)
+            throw LabError("the stack is refused: \(reason)", advice: isHelpful ? hint : nil)
         }
         for line in deployed.errorText.nonEmptyLines {
             // The client logs some warnings with their time and level.

@@ -6,7 +6,7 @@ struct History: Codable, Sendable, Equatable {
     var drift = Drift.none
 }
 
-/// The work that `lab` has done on the machines besides the recorded steps, in increasing severity.
+/// The distance that runs have put between the machines and their recorded steps. The user's own commands are not tracked.
 enum Drift: String, Codable, Sendable, Comparable, CaseIterable {
     case none
     /// Steps are under way, or have failed, were skipped or ran more than once.

@@ -1,6 +1,6 @@
 /// An error about a lab: what failed, why, and what to do next.
 public struct LabError: Error, Sendable, CustomStringConvertible {
-    /// The failures that callers handle. Code never inspects the text of an error.
+    /// The failures that a caller can tell apart. Code never inspects the text of an error.
     public enum Code: Sendable {
         case failed
         case notUp
@@ -11,7 +11,6 @@ public struct LabError: Error, Sendable, CustomStringConvertible {
         /// Machines were added, removed or recreated since a snapshot.
         case machinesChanged
         case swarmNotRecovered
-        case stackRejected
     }
 
     public let code: Code

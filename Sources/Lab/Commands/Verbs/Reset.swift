@@ -15,8 +15,8 @@ struct Reset: ReportingVerb {
         discussion: """
             Call this command from a test. It discards everything that has happened on the machines since the steps, and ends all \
             faults. Virtual machines rewind. Light machines restart with the files that they had after the first deployments, and repeat \
-            the other steps. If neither is possible, the machines are created again with the same addresses and repeat all steps; if the \
-            lab was up before the run, that needs lab run --in-place. A second reset at the same time is refused.
+            the other steps. If neither is possible, the machines are created again with the same addresses and repeat all steps. A \
+            reset that would discard data from before the run needs lab run --in-place. A second reset at the same time is refused.
             """)
 
     @OptionGroup var options: LabOptions
@@ -32,7 +32,7 @@ struct Reset: ReportingVerb {
         }
         let start = Instant.now
         return try await options.withLockedLab(name, flags: nil) { workspace, progress in
-            let method = try await LabBuilder(workspace, within: run).resetForTest().method
+            let method = try await LabBuilder(workspace.asDefined(atStartOf: run), within: run).resetForTest().method
             let time = start.elapsed
             progress.finish()
             Terminal.print("Lab \"\(name)\" is reset (\(time.brief))")

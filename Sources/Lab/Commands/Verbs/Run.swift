@@ -27,7 +27,7 @@ struct Run: LabVerb {
     @Flag(help: "Leave the lab up after the run.")
     var keep = false
 
-    @Flag(help: "Let a reset or an undo replace the machines of a lab that is up, which removes their volumes and checkpoints.")
+    @Flag(help: "Let a reset or an undo discard what a lab that is up has from before the run, such as volumes and checkpoints.")
     var inPlace = false
 
     @Flag(name: .customLong("continue"), help: "Continue after failed steps, overriding the lab file.")
@@ -111,7 +111,9 @@ struct Run: LabVerb {
     }
 
     mutating func validate() throws {
-        if let step, (try? Pattern(step)) == nil { throw ValidationError("--step: \"\(step)\" is not a regular expression") }
+        do { _ = try step.map { try Pattern($0) } } catch let error as PatternError {
+            throw ValidationError("--step: \"\(step ?? "")\" is not a regular expression: \(error.reason)")
+        }
         // `lab run --each 'tests/*.sh' lab.yaml`
         if lab == nil, each.count > 1, each.last.map(Self.isLabFile) == true { lab = each.removeLast() }
         // `lab run --each a.sh b.sh -- lab.yaml`
@@ -185,9 +187,9 @@ struct Run: LabVerb {
         try finish(reports)
     }
 
-    /// Returns this run in an instance of its own, if its scripts would replace the light machines of a lab that is up.
+    /// Returns this run in an instance of its own, if the resets between its scripts would discard what a lab that is up has now.
     private func runApart(from found: LabLocator.Found, _ state: LabState) throws -> Run? {
-        guard !inPlace, from == nil, !state.settings.capabilities.savesMemory,
+        guard !inPlace, from == nil, !state.settings.capabilities.savesMemory || state.hasHadTests,
             try ScriptSelection.files(each, in: .currentDirectory()).count > 1
         else { return nil }
         var apart = self

@@ -28,7 +28,7 @@ struct MachineRemoval: Sendable {
     func removeAll(within command: CommandRun?) async throws -> MachineAddresses {
         guard lab.scope.ownership != .borrowed else {
             throw LabError(
-                "that needs new machines, but lab \"\(lab.name)\" was up before the run, and its volumes and checkpoints would be lost; "
+                "lab \"\(lab.name)\" needs new machines, but it was up before the run, and its volumes and checkpoints would be lost; "
                     + "give the run machines of its own with --instance NAME, or let it replace these with --in-place")
         }
         let machines = try await lab.machines()

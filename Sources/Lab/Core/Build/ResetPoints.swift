@@ -19,11 +19,19 @@ package struct ResetPoints: RestorePoints {
     func routes(to target: Position, with planner: Planner) throws -> [Route] {
         let state = try lab.state()
         let plan = planner.planOfCurrentRun(in: state)
-        let routes = plan.routes(to: target, from: state.snapshots, records: state.records, under: plan.resetRules)
-        if routes.first?.snapshot == nil, lab.capabilities.savesMemory {
-            let name = Snapshot.name(beforeStep: target.scenarioSteps + 1)
-            lab.events(.note("The lab cannot rewind, because checkpoint \"\(name)\" is gone; creating its machines again"))
+        var rules = plan.resetRules
+        // The snapshot of an earlier run lacks what the user has done since.
+        if lab.scope.ownership == .borrowed { rules.run = lab.scope.id }
+        let routes = plan.routes(to: target, from: state.snapshots, records: state.records, under: rules)
+        guard routes.first?.snapshot == nil, lab.capabilities.savesMemory else { return routes }
+        guard lab.scope.ownership != .borrowed else {
+            throw LabError(
+                "cannot reset lab \"\(lab.name)\" without discarding data from before this run: "
+                    + "an earlier test has changed its machines, or this run's checkpoints are gone",
+                advice: "Allow that with lab run --in-place, or give the run machines of its own with --instance NAME")
         }
+        let name = Snapshot.name(beforeStep: target.scenarioSteps + 1)
+        lab.events(.note("The lab cannot rewind, because checkpoint \"\(name)\" is gone; creating its machines again"))
         return routes
     }
 

@@ -94,8 +94,10 @@ struct StepLoop {
         // A snapshot that predates the set-up has no record of its machines.
         if state.history.lastRecord == nil { try await complete(StepRecord(key: StepKey()), at: .machines) }
         let previous = state.chain.last ?? StepRecord(key: StepKey())
+        try lab.record(.setupStepStarted)
         let record = try await SetupRunner(lab: lab, planner: planner).run(number, after: previous)
         try await complete(record, at: .setup(number))
+        if number == lab.topology.setup.count { try lab.record(.labReady) }
         arrival.progress = .start
         arrival.summary.setupSteps += 1
     }

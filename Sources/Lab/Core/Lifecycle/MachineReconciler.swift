@@ -66,7 +66,8 @@ package struct MachineReconciler: Sendable {
             summary.provisioned = unprovisioned
             summary.swarm = try await SwarmFormation(lab, timeout: options.timeout, parallel: options.parallel).form()
             try await logins
-            try lab.record(.upFinished)
+            try lab.record(.machinesReady)
+            if try lab.state().chain.dropFirst().count >= lab.topology.setup.count { try lab.record(.labReady) }
             await DockerContext.update(for: lab)
             for image in images { try await ImageLoad(lab).load(image, for: lab.name) }
             if let notice = await standIns { lab.events(.note(notice)) }

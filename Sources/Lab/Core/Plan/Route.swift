@@ -16,6 +16,8 @@ struct RestoreRules: Sendable, Equatable {
     var steps: Set<Int>
     /// True if a route that repeats steps saves their result.
     var savesOnRoute = false
+    /// The ID of the only run whose snapshots may be restored; nil for any.
+    var run: String?
 }
 
 extension Plan {
@@ -45,6 +47,7 @@ extension Plan {
     func routes(to target: Position, from snapshots: [Snapshot], records: [StepRecord], under rules: RestoreRules) -> [Route] {
         let valid = snapshots.compactMap { snapshot -> (snapshot: Snapshot, position: Position)? in
             guard snapshot.isComplete, rules.kinds.contains(snapshot.kind) else { return nil }
+            guard rules.run.map(snapshot.history.scenario.isFrom(run:)) ?? true else { return nil }
             let completed = CompletedStep.all(in: snapshot.history, records: records)
             guard let position = completed.last?.position, position <= target, rules.steps.contains(position.scenarioSteps),
                 mismatch(with: completed) == nil

@@ -53,7 +53,8 @@ public struct TestCommand: Sendable {
         do {
             let addresses = MachineAddresses(of: try await lab.machines())
             let run = CommandRun(
-                id: lab.scope.id, addresses: addresses.byMachine, subnet: addresses.subnet, ownership: lab.scope.ownership)
+                id: lab.scope.id, addresses: addresses.byMachine, subnet: addresses.subnet, ownership: lab.scope.ownership,
+                source: lab.source)
             try lab.store.begin(run, of: lab.name)
             let environment = try await CommandEnvironment(lab: lab, run: run, position: position).variables()
             lab.events(.note("$ \(text)"))

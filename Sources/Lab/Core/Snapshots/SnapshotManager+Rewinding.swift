@@ -45,7 +45,7 @@ extension SnapshotManager {
         }
         try await beforeRecovery()
         let recovery = try await SwarmRecovery(lab, timeout: timeout).wait(for: snapshot.swarm)
-        try lab.record(.rewindFinished)
+        try lab.record(.labReady)
         try await PeerLogins(lab).update(after: snapshot)
         await DockerContext.update(for: lab)
         return RewindResult(checkpoint: snapshot, duration: start.elapsed, recovery: snapshot.swarm == nil ? nil : recovery)

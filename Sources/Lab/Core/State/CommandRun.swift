@@ -14,8 +14,10 @@ public struct CommandRun: Codable, Sendable, Equatable {
     /// The addresses of the machines, which the command's environment contains, and which a reset therefore keeps.
     var addresses: [String: String]
     var subnet: String?
-    /// Nil in the record that a killed run of 9c9f9315 has left.
+    /// Nil in the record that a killed run of 9c9f9315 has left, like ``source``.
     var ownership: RunScope.Ownership?
+    /// The text of the lab file whose steps have run.
+    var source: String?
 
     public var scope: RunScope { RunScope(ownership ?? .borrowed, id: id) }
 

@@ -65,6 +65,9 @@ public struct LabState: Codable, Sendable, Equatable {
     /// True if only the command that holds the lab's lock has a use for it.
     public var isAbandonedIfUnlocked: Bool { lifetime == .temporary || phase == .inTransit }
 
+    /// True if a test has changed the machines, so that no reset may return to their current state.
+    public var hasHadTests: Bool { history.drift == .tests }
+
     /// Returns the complete snapshot with this name.
     func snapshot(_ name: String) -> Snapshot? { snapshots.first { $0.name == name && $0.isComplete } }
 
@@ -88,8 +91,7 @@ extension LabState {
     mutating func apply(_ transition: LabTransition) {
         switch transition {
         case .upStarted(let definition): start(definition)
-        case .upFinished:
-            phase = .up
+        case .machinesReady:
             unprovisioned = []
             suspension = nil
         case .upRolledBack(let previous, let leftovers):
@@ -110,6 +112,8 @@ extension LabState {
             }
         case .provisioningChanged(let machine, let digest): machineSettings?[machine]?[Self.provisionKey] = digest
         case .provisioningFinished(let machine): unprovisioned.removeAll { $0 == machine }
+        case .labReady: phase = .up
+        case .setupStepStarted: phase = .incomplete
         case .stepCompleted(let record): complete(record)
         case .scenarioStopped(let scenario, let drift):
             history.scenario = scenario
@@ -133,7 +137,6 @@ extension LabState {
             suspension = nil
             history = snapshot.history
             removeUnusedRecords()
-        case .rewindFinished: phase = .up
         case .parkingStarted: phase = .inTransit
         case .unparkingStarted(let definition, let cached, let snapshot):
             start(definition)

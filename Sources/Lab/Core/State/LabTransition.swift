@@ -15,7 +15,10 @@ enum LabTransition: Sendable {
 
     /// Precedes the creation of machines, so that `lab down` can remove them after a crash.
     case upStarted(Definition)
-    case upFinished
+    /// The machines run, and have formed their swarm.
+    case machinesReady
+    /// The set-up or a rewind has finished.
+    case labReady
     /// - Parameter leftovers: the new machines that could not be removed.
     case upRolledBack(to: LabState, leftovers: [String])
     case machineAdded(String)
@@ -32,6 +35,7 @@ enum LabTransition: Sendable {
 
     // MARK: Steps
 
+    case setupStepStarted
     case stepCompleted(StepRecord)
     case scenarioStopped(ScenarioRecord, Drift)
     /// Raises the drift to at least this level.
@@ -50,7 +54,6 @@ enum LabTransition: Sendable {
     case rewindStarted(Snapshot)
     /// The machines are back, but their swarm has not recovered yet.
     case machinesRestored(Snapshot)
-    case rewindFinished
 
     // MARK: Cache
 

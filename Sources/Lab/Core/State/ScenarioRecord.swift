@@ -20,6 +20,8 @@ struct ScenarioRecord: Codable, Sendable, Equatable {
         key.addPossible("the run", id)
         return key
     }
+
+    func isFrom(run id: String) -> Bool { Self.key(ofRun: id).changes(since: key, among: .possible).isEmpty }
 }
 
 extension ScenarioRecord {

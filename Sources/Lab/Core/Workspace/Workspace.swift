@@ -68,6 +68,13 @@ public struct Workspace: Sendable {
         return lab
     }
 
+    /// Returns the lab with the file that a run has started with, which its tests may have edited since.
+    public func asDefined(atStartOf run: CommandRun) throws -> Workspace {
+        guard let text = run.source, text != source, let topology = TopologyReader.read(text).topology else { return self }
+        let found = LabLocator.Found(topology: topology, file: file, source: text, warnings: [])
+        return try Workspace(found, settings: settings, fleet: fleet, store: store, events: events).within(scope)
+    }
+
     public var capabilities: MachineCapabilities { topology.capabilities }
 
     /// True if this command has created the lab, and removes it at its end.

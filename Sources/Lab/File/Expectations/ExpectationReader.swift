@@ -28,20 +28,30 @@ struct ExpectationReader {
         return texts
     }
 
-    /// Reads patterns that may contain variables. They must be valid for any value.
-    func patterns(_ reader: MappingReader) -> [String] {
-        let texts = texts(reader, "pattern")
-        for text in texts {
-            do {
-                _ = try Pattern(VariableText(text).filled { _ in "x" })
-            } catch {
-                findings.error(
-                    reader["pattern"] ?? reader.node,
-                    "\"pattern\" of \(reader.what) is not a regular expression: \(Findings.reason(error)) "
-                        + "(in \(text.debugDescription.prefix(80)))")
-            }
+    /// Reads a pattern that may contain variables.
+    func pattern(_ node: Node, _ what: String) -> Pattern? {
+        findings.string(node, what).flatMap { pattern($0, at: node, what) }
+    }
+
+    func pattern(_ reader: MappingReader, _ key: String) -> Pattern? {
+        reader[key].flatMap { pattern($0, "\"\(key)\" of \(reader.what)") }
+    }
+
+    /// Reads one pattern, or a list of them.
+    func patterns(_ reader: MappingReader) -> [Pattern] {
+        guard let node = reader["pattern"] else { return [] }
+        let what = "\"pattern\" of \(reader.what)"
+        return findings.strings(node, what).compactMap { pattern($0, at: node, what) }
+    }
+
+    private func pattern(_ text: String, at node: Node, _ what: String) -> Pattern? {
+        checkReferences(text, node)
+        do {
+            return try Pattern(template: text)
+        } catch {
+            findings.error(node, "\(what) is not a regular expression: \(Findings.reason(error)) (in /\(text.prefix(80))/)")
+            return nil
         }
-        return texts
     }
 
     /// Reads `3`, or a mapping with `exactly`, or `atLeast` and `atMost`.
@@ -76,12 +86,8 @@ struct ExpectationReader {
                 checkReferences(text, value)
                 return CellCondition(column, .text(text))
             }
-            do {
-                return CellCondition(column, .pattern(try Pattern(String(text.dropFirst().dropLast()))))
-            } catch {
-                findings.error(value, "column \"\(column)\": \(text) is not a regular expression: \(Findings.reason(error))")
-                return nil
-            }
+            return pattern(String(text.dropFirst().dropLast()), at: value, "column \"\(column)\"")
+                .map { CellCondition(column, .pattern($0)) }
         }
     }
 }

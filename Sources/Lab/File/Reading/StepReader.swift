@@ -271,7 +271,7 @@ extension StepReader {
                 findings.error(value, "\(what) has the same name as a constant in \"variables\"")
             }
             if value.scalar != nil {
-                return findings.pattern(value, what).map { Capture(name, .pattern($0)) }
+                return expectations.pattern(value, what).map { Capture(name, .pattern($0)) }
             }
             guard let capture = MappingReader(value, what: what, keys: LabKeys.capture, findings: findings) else { return nil }
             return readSource(capture).map {
@@ -287,7 +287,7 @@ extension StepReader {
             return nil
         }
         switch given[0] {
-        case "pattern": return capture.pattern("pattern").map { .pattern($0) }
+        case "pattern": return expectations.pattern(capture, "pattern").map { .pattern($0) }
         case "table":
             guard let table = capture.mapping("table", "\"table\" of \(capture.what)", keys: LabKeys.captureTable) else {
                 return nil

@@ -9,9 +9,13 @@ public struct Pattern: Sendable, Equatable {
 
     /// - Throws: ``PatternError`` if `text` is not a valid regular expression.
     public init(_ text: String) throws {
+        try self.init(text, compiling: text)
+    }
+
+    init(_ text: String, compiling source: String) throws {
         self.text = text
         guard text.utf16.count <= 2000 else { throw PatternError(reason: "it is longer than 2000 characters") }
-        expression = try CompiledPattern(text)
+        expression = try CompiledPattern(source)
     }
 
     /// Runs `body`, in which all searches together have this much time.

@@ -174,17 +174,6 @@ extension Findings {
         }
     }
 
-    func pattern(_ node: Node, _ what: String) -> Pattern? {
-        guard let text = string(node, what) else { return nil }
-        do {
-            return try Pattern(text)
-        } catch {
-            self.error(
-                node, "\(what) is not a regular expression: \(Self.reason(error)) (in \(text.debugDescription.prefix(80)))")
-            return nil
-        }
-    }
-
     static func reason(_ error: any Error) -> String { (error as? PatternError)?.reason ?? "\(error)" }
 }
 

@@ -12,7 +12,7 @@ package enum LabFileText {
         let (line, column) = position(of: valid.endIndex, in: valid)
         throw Diagnostic(
             line: line, column: column,
-            "the file is not UTF-8 text: save it with the encoding UTF-8 (iconv -f WINDOWS-1252 -t UTF-8 converts older files)")
+            "the file is not UTF-8 text: save it with the encoding UTF-8")
     }
 
     /// Replaces line ends and spaces of other kinds, and removes invisible characters and the code fence around a copied text.

@@ -95,8 +95,6 @@ struct MappingReader {
 
     func duration(_ key: String) -> Duration? { self[key].flatMap { findings.duration($0, "\"\(key)\" of \(what)") } }
 
-    func pattern(_ key: String) -> Pattern? { self[key].flatMap { findings.pattern($0, "\"\(key)\" of \(what)") } }
-
     func choice<Choice: RawRepresentable & CaseIterable>(_ key: String, _ type: Choice.Type) -> Choice?
     where Choice.RawValue == String {
         self[key].flatMap { findings.choice($0, "\"\(key)\" of \(what)", type) }

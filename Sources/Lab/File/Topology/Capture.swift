@@ -25,7 +25,7 @@ public struct Capture: Sendable, Equatable {
         let value: String? =
             switch source {
             case .whole: text.trimmed
-            case .pattern(let pattern): try pattern.firstValue(in: text)
+            case .pattern(let pattern): try pattern.filled(fill).firstValue(in: text)
             case .cell(let conditions, let column):
                 try DockerTable(text, needed: conditions.map(\.column) + [column]).flatMap { table in
                     try table.rows.first { row in try conditions.allSatisfy { try $0.holds(in: row, of: table, fill) } }

@@ -115,7 +115,8 @@ public struct Step: Sendable, Equatable {
         var texts = [input ?? ""] + expect.conditions.flatMap { $0.texts }
         if case .run(let command, _) = action { texts.append(command) }
         if case .type(let commands) = action { texts += commands.map(\.text) }
-        for case .cell(let row, _) in captures.map(\.source) { texts += row.compactMap(\.text) }
+        for case .cell(let row, _) in captures.map(\.source) { texts += row.map(\.text) }
+        for case .pattern(let pattern) in captures.map(\.source) { texts.append(pattern.text) }
         return texts.flatMap { VariableText($0).references }
     }
 }

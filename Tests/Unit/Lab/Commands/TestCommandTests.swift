@@ -172,11 +172,33 @@ import Testing
         #expect(try fixture.store.load("r")?.settings.orchestrator == .swarmd)
     }
 
+    @Test func `a reset keeps the work that the user has done since an earlier run`() async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        #expect(await fixture.lab("run", try fixture.file(Self.lab), "--keep", "--", "true").status == 0)
+        #expect(await fixture.lab("exec", "r", "--on", "worker-1", "--", "precious").status == 0)
+        try await withinRun(fixture, staysUp: true) { inner in
+            let reset = await inner.lab("reset")
+            #expect(reset.status == 2 && reset.errors.contains("lab run --in-place"))
+        }
+        #expect(fixture.fleet.state.withLock { $0.journals["worker-1", default: []] }.contains { $0.contains("precious") })
+    }
+
+    @Test func `a reset repeats the steps of its run, although a test has edited them`() async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        try await withinRun(fixture, "--light") { inner in
+            _ = try fixture.file(Self.lab.replacing("run: one", with: "run: edited"))
+            #expect(await inner.lab("reset").status == 0)
+            #expect(fixture.fleet.calls.filter { $0.hasPrefix("worker-1$") } == ["worker-1$ one", "worker-1$ one"])
+        }
+    }
+
     @Test func `a reset does not return to what an earlier run has left`() async throws {
         let fixture = try CommandLineFixture()
         defer { fixture.end() }
         #expect(await fixture.lab("run", try fixture.file(Self.lab), "--keep", "--", "true").status == 0)
-        try await withinRun(fixture, staysUp: true) { inner in
+        try await withinRun(fixture, "--in-place", staysUp: true) { inner in
             #expect(await inner.lab("reset", "--format", "json").output.contains(#""method":"rewind""#))
             #expect(fixture.fleet.calls.count { $0 == "worker-1$ one" } == 3, "the steps ran again, after a rewind")
         }

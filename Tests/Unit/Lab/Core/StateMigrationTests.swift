@@ -76,7 +76,7 @@ import Testing
         defer { fixture.end() }
         try FileManager.default.createDirectory(at: fixture.store.folder, withIntermediateDirectories: true)
         try Data(#"{"format": 3}"#.utf8).write(to: fixture.store.file("shop"))
-        let error = #expect(throws: LabError.self) { try fixture.store.record(.upFinished, for: "shop") }
+        let error = #expect(throws: LabError.self) { try fixture.store.record(.labReady, for: "shop") }
         #expect(error?.description.contains("Use the release of Swarmlab that has written it") == true)
     }
 }

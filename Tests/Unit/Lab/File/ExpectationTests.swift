@@ -30,9 +30,11 @@ import Testing
             try mismatches(.init(texts: [.init(selection: .output, lacks: ["b"])]), "a", stderr: "b") == [
                 "expected the output not to contain \"b\", but it does"
             ])
-        #expect(try mismatches(.init(texts: [.init(selection: .stdout, patterns: ["^b$"])]), "a\nb\nc\n") == [])
         #expect(
-            try mismatches(.init(texts: [.init(selection: .stdout, patterns: ["^x$"])]), "") == [
+            try mismatches(.init(texts: [.init(selection: .stdout, patterns: [try Pattern(template: "^b$")])]), "a\nb\nc\n") == []
+        )
+        #expect(
+            try mismatches(.init(texts: [.init(selection: .stdout, patterns: [try Pattern(template: "^x$")])]), "") == [
                 "expected stdout to match /^x$/, but it is empty"
             ])
     }

@@ -17,13 +17,14 @@ extension DistinctExpectation: Condition {
         if count == .init(), !reader.findings.hasErrors {
             reader.findings.error(distinct.node, "\(distinct.what) needs \"exactly\", \"atLeast\" or \"atMost\"")
         }
-        guard let pattern = distinct.pattern("pattern") else { return nil }
+        guard let pattern = reader.pattern(distinct, "pattern") else { return nil }
         self.init(pattern: pattern, count: count, rotating: distinct.bool("rotating") ?? false)
     }
 
-    var texts: [String] { [] }
+    var texts: [String] { [pattern.text] }
 
     func mismatches(_ outcome: Outcome, _ fill: Fill) throws -> [Mismatch] {
+        let pattern = try pattern.filled(fill)
         let values = try pattern.values(in: outcome.stdout)
         var known = Set<String>()
         let seen = values.filter { known.insert($0).inserted }

@@ -8,7 +8,7 @@ struct HTTPExpectation {
     var host: String?
     var status = 200
     var contains: [String] = []
-    var patterns: [String] = []
+    var patterns: [Pattern] = []
     /// Time limit for one request.
     var timeout = Duration.seconds(10)
 }
@@ -31,7 +31,7 @@ extension HTTPExpectation: ProbeCondition {
             patterns: reader.patterns(http), timeout: http.duration("timeout") ?? .seconds(10))
     }
 
-    var texts: [String] { [url, host ?? ""] + contains + patterns }
+    var texts: [String] { [url, host ?? ""] + contains + patterns.map(\.text) }
 
     func probe(_ fill: Fill) throws -> Probe {
         Probe(

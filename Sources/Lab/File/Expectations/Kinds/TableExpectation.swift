@@ -31,7 +31,7 @@ extension TableExpectation: Condition {
     }
 
     private var cells: [CellCondition] { has.flatMap { $0.where + $0.cells } }
-    var texts: [String] { cells.compactMap(\.text) }
+    var texts: [String] { cells.map(\.text) }
 
     func mismatches(_ outcome: Outcome, _ fill: Fill) throws -> [Mismatch] {
         let needed = columns + cells.map(\.column)
@@ -89,7 +89,13 @@ public struct CellCondition: Sendable, Equatable {
 
     init(_ column: String, _ value: Value) { (self.column, self.value) = (column, value) }
 
-    var text: String? { if case .text(let text) = value { text } else { nil } }
+    /// The text or the pattern, with its variables.
+    var text: String {
+        switch value {
+        case .text(let text): text
+        case .pattern(let pattern): pattern.text
+        }
+    }
 
     var description: String {
         switch value {
@@ -102,7 +108,7 @@ public struct CellCondition: Sendable, Equatable {
         guard let cell = table.cell(row, column) else { return false }
         switch value {
         case .text(let text): return try fill(text) == cell
-        case .pattern(let pattern): return try pattern.matches(cell)
+        case .pattern(let pattern): return try pattern.filled(fill).matches(cell)
         }
     }
 }

@@ -1,4 +1,3 @@
-import Foundation
 import Yams
 
 /// Conditions on an output.
@@ -8,8 +7,7 @@ struct TextExpectation {
     var text: String?
     var contains: [String] = []
     var lacks: [String] = []
-    /// Sources of the patterns, compiled after variable substitution.
-    var patterns: [String] = []
+    var patterns: [Pattern] = []
     var lines: LinesExpectation?
 }
 
@@ -38,7 +36,9 @@ extension TextExpectation: Condition {
             lines: text["lines"].flatMap { LinesExpectation($0, "\"lines\" of \(what)", reader) })
     }
 
-    var texts: [String] { [text ?? ""] + contains + lacks + patterns }
+    var texts: [String] {
+        [text ?? ""] + contains + lacks + (patterns + [lines?.matching, lines?.each].compactMap(\.self)).map(\.text)
+    }
 
     func mismatches(_ outcome: Outcome, _ fill: Fill) throws -> [Mismatch] {
         let actual = outcome.text(selection).withPlainSpaces
@@ -55,13 +55,10 @@ extension TextExpectation: Condition {
         for part in try lacks.map(fill) where actual.contains(part) {
             add("\(subject) not to contain \(part.quoted())", "it does")
         }
-        for source in patterns {
-            // The values of variables match literally.
-            let pattern = try Pattern(
-                VariableText(source).filled { try NSRegularExpression.escapedPattern(for: fill("${\($0)}")) })
-            if try !pattern.matches(actual) { add("\(subject) to match /\(pattern.text)/") }
+        for pattern in try patterns.map({ try $0.filled(fill) }) where try !pattern.matches(actual) {
+            add("\(subject) to match /\(pattern.text)/")
         }
-        return try found + (lines?.mismatches(actual.nonEmptyLines, subject) ?? [])
+        return try found + (lines?.mismatches(actual.nonEmptyLines, subject, fill) ?? [])
     }
 }
 
@@ -83,10 +80,12 @@ extension LinesExpectation {
             return
         }
         guard let lines = MappingReader(node, what: what, keys: Self.keys, findings: reader.findings) else { return nil }
-        self.init(count: reader.bounds(lines), matching: lines.pattern("matching"), each: lines.pattern("each"))
+        self.init(count: reader.bounds(lines), matching: reader.pattern(lines, "matching"), each: reader.pattern(lines, "each"))
     }
 
-    fileprivate func mismatches(_ all: [String], _ subject: String) throws -> [Mismatch] {
+    fileprivate func mismatches(_ all: [String], _ subject: String, _ fill: Fill) throws -> [Mismatch] {
+        let matching = try matching?.filled(fill)
+        let each = try each?.filled(fill)
         let lines = try all.filter { try matching?.matches($0) ?? true }
         var found: [Mismatch] = []
         if !count.holds(for: lines.count) {

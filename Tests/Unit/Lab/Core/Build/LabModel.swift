@@ -63,7 +63,7 @@ final class LabModel {
 
     private static func journal(of fleet: FakeFleet) -> [String] {
         fleet.state.withLock { $0.journals["a", default: []] }.filter {
-            $0.wholeMatch(of: #/(setup|step) \d+|test|adopted/#) != nil
+            $0.wholeMatch(of: #/(setup|step) \d+|test|adopted|mine/#) != nil
         }
     }
 
@@ -83,13 +83,14 @@ final class LabModel {
         if let fault { log.append("with a failing \(fault):") }
         if fault == "rewind" { mayUnderclaim = true }
         do {
-            switch Int.random(in: 0..<20, using: &random) {
+            switch Int.random(in: 0..<24, using: &random) {
             case 0..<3: try await up(lab)
             case 3..<7: edit()
             case 7..<12: try await run(lab)
             case 12..<14: try await checkpoint(lab)
             case 14..<16: try await rewind(lab)
             case 16..<18: try await reset(lab)
+            case 18..<22: try await debug(lab)
             default: try await down()
             }
         } catch {
@@ -125,11 +126,20 @@ final class LabModel {
         return commands
     }
 
-    private func run(_ lab: Workspace) async throws {
+    /// Saves a checkpoint before each step, or continues from one, often after an edit.
+    private func debug(_ lab: Workspace) async throws {
+        guard let from = pick(checkpointNames.filter { $0.hasPrefix("step-") }) else {
+            return try await run(lab, createsCheckpoints: true)
+        }
+        if chance(0.5) { edit() }
+        if chance(0.2) { try await up(workspace()) }
+        try await run(workspace(), from: from)
+    }
+
+    private func run(_ lab: Workspace, createsCheckpoints: Bool = false, from: String? = nil) async throws {
         let scripts = Array(repeating: fixture.root.appending(path: "test.sh"), count: pick([0, 0, 1, 3]) ?? 0)
-        let from = chance(0.3) ? pick(checkpointNames.filter { $0.hasPrefix("step-") }) : nil
-        var options = LabRun.Options(
-            runner: .init(createsCheckpoints: chance(0.25), scripts: scripts), keepsLab: chance(0.7), from: from)
+        let runner = ScenarioRun.Options(createsCheckpoints: createsCheckpoints, scripts: scripts)
+        var options = LabRun.Options(runner: runner, keepsLab: chance(0.7), from: from)
         options.isInPlace = chance(0.5)
         log.append(
             "run: \(scripts.count) tests, from \(from ?? "-"), checkpoints \(options.runner.createsCheckpoints), "
@@ -138,19 +148,24 @@ final class LabModel {
             fixture.fleet.state.withLock { $0.journals["a"] = $0.journals["a"]?.map { $0 == "test" ? "adopted" : $0 } }
         }
         shared.seenByTests.withLock { $0 = [] }
+        // The user's own work, which only a requested rewind or --in-place may discard.
+        let protectsWork = from == nil && !options.isInPlace && !fixture.fleet.names.isEmpty && chance(0.5)
+        if protectsWork { fixture.fleet.state.withLock { $0.journals["a", default: []].append("mine") } }
+        let work = journal.count { $0 == "mine" }
         let report = try await LabRun(lab, options: options).run()
+        if protectsWork { #expect(journal.count { $0 == "mine" } == work, context) }
         log.append("  \(report.results.map(\.verdict.name))")
 
         for (index, seen) in shared.seenByTests.withLock({ $0 }).enumerated() {
             expectCurrentSetup(in: seen)
-            #expect(Array(seen.suffix(steps.count)) == steps, context)
+            expectCurrentSteps(atEndOf: seen)
             guard index > 0 else { continue }
             #expect(!seen.contains("test"), context)
             count("reset between tests")
         }
-        guard from != nil, scripts.isEmpty, report.exitStatus == 0 else { return }
+        guard from != nil, report.exitStatus == 0 else { return }
         expectCurrentSetup(in: journal)
-        #expect(Array(journal.suffix(steps.count)) == steps, context)
+        expectCurrentSteps(atEndOf: journal.filter { $0 != "test" })
         count("run from a checkpoint")
     }
 
@@ -173,7 +188,8 @@ final class LabModel {
         try await LabBuilder(lab).reach(.start)
         _ = try await LabBuilder(lab.within(RunScope(.owned))).resetForTest()
         expectCurrentSetup(in: journal)
-        #expect(!journal.contains("test") && Array(journal.suffix(steps.count)) == steps, context)
+        #expect(!journal.contains("test"), context)
+        expectCurrentSteps(atEndOf: journal)
         count("reset")
     }
 
@@ -197,13 +213,15 @@ final class LabModel {
         #expect(mayUnderclaim ? Set(claimedSetup).isSubset(of: heldSetup) : claimedSetup == heldSetup, context)
         if journal.contains("test") { #expect(state.history.drift == .tests, context) }
         if state.history.drift == .none {
-            #expect(journal == claimedSetup + claimedSteps, context)
+            #expect(journal.filter { $0 != "mine" } == claimedSetup + claimedSteps, context)
             count(claimedSteps.isEmpty ? "exact set-up" : "exact scenario")
         }
         let stored = Set(fixture.fleet.state.withLock { $0.checkpoints.keys })
         #expect(stored.isSubset(of: state.snapshots.map(\.storedName)), "a snapshot has leaked\n\(context)")
         #expect(stored.isSuperset(of: state.snapshots.filter(\.isComplete).map(\.storedName)), "a snapshot is lost\n\(context)")
     }
+
+    private func expectCurrentSteps(atEndOf journal: [String]) { #expect(Array(journal.suffix(steps.count)) == steps, context) }
 
     private func expectCurrentSetup(in journal: [String]) {
         let held = journal.filter { $0.hasPrefix("setup") }

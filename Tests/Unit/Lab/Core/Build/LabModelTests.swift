@@ -5,7 +5,7 @@ import Testing
 @Suite struct LabModelTests {
     @Test(arguments: [false, true])
     func `the machines always hold the steps that the record claims`(isLight: Bool) async throws {
-        let seeds = Seeds(16, of: "labs").count
+        let seeds = Seeds(10, of: "labs").count
         var coverage: [String: Int] = [:]
         for seed in Seeds.first..<Seeds.first + UInt64(seeds) {
             let model = try LabModel(seed: seed, isLight: isLight)

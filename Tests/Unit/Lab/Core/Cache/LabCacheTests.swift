@@ -134,6 +134,18 @@ import Testing
         #expect(try await project.up().setupSteps == 1)
     }
 
+    @Test func `a lab is incomplete until its set-up has finished`() async throws {
+        let project = try CachedProject()
+        try project.edit("x.yaml", "last ${painted}", "false")
+        await #expect(throws: LabError.self) {
+            try await LabBuilder(project.workspace(), options: BuildOptions(keepsOnFailure: true)).reach(.start)
+        }
+        #expect(try project.fixture.store.load("shop")?.phase == .incomplete)
+        try project.edit("x.yaml", "\"false\"", "\"true\"")
+        try await project.up()
+        #expect(try project.fixture.store.load("shop")?.phase == .up)
+    }
+
     @Test func aLabThatIsUpRefusesAnotherSetupAndANewMachine() async throws {
         let project = try CachedProject()
         try await project.up()

@@ -215,7 +215,8 @@ import Testing
                 return CommandResult(stdout: "<h1>Nginx 1.26 on 0123456789ab</h1>\n200")
             })
         var step = Step(name: "s", action: .check)
-        var http = HTTPExpectation(url: "http://${machine.master.ip}/", patterns: ["<h1>Nginx .* on [0-9a-f]{12}</h1>"])
+        var http = HTTPExpectation(
+            url: "http://${machine.master.ip}/", patterns: [try Pattern(template: "<h1>Nginx .* on [0-9a-f]{12}</h1>")])
         step.expect = .init([http])
         #expect(try await run([step], fleet).exitStatus == 0)
         http.status = 404

@@ -149,9 +149,24 @@ import Testing
     @Test func `values in patterns match literally`() throws {
         let fill: Fill = { VariableText($0).filled { _ in "192.168.99.1" } }
         func matches(_ text: String) throws -> Bool {
-            try TextExpectation(selection: .stdout, patterns: ["^${ip}$"]).mismatches(Outcome(stdout: text), fill).isEmpty
+            try TextExpectation(selection: .stdout, patterns: [try Pattern(template: "^${ip}$")]).mismatches(
+                Outcome(stdout: text), fill
+            ).isEmpty
         }
         #expect(try matches("192.168.99.1"))
         #expect(try !matches("192x168.99.1"))
+    }
+
+    @Test(arguments: [
+        #"capture: {v: '${k}=(\d)'}"#, #"expect: {distinct: {pattern: '${k}=(\d)', exactly: 1}}"#,
+        "expect: {stdout: {lines: {matching: '^${k}', exactly: 1}}}", "expect: {stdout: {pattern: '^${k}=2'}}",
+        "expect: {table: {has: [{where: {NAME: '/^${k}/'}, count: 1}]}}",
+    ])
+    func `every pattern matches the value of a variable literally`(keys: String) async throws {
+        let fixture = LabFixture(FakeFleet { _, _ in CommandResult(stdout: "NAME\naxb=1\na.b=2\n") })
+        defer { fixture.end() }
+        let text = "name: t\nmachines: {a: none}\nvariables: {k: a.b}\nsteps: [{on: a, run: list, \(keys)}]"
+        #expect(try await LabRun(fixture.workspace(text)).run().results.map(\.verdict) == [.passed])
+        #expect(TopologyReader.read(text.replacing("${k}", with: "${nope}")).topology == nil)
     }
 }

@@ -48,8 +48,7 @@ public struct LabBuilder: Sendable {
         case .newMachines:
             let addresses = try await MachineRemoval(lab).removeAll(within: command)
             var loop = StepLoop(lab, options: options, planner: planner, from: Arrival(method: .recreate), addresses: addresses)
-            return try await loop.run(
-                [.machines] + planner.outline.steps(after: .machines, upTo: target), observer: Replay(to: target))
+            return try await loop.run(planner.outline.steps(upTo: target), observer: Replay(to: target))
         }
     }
 
@@ -89,7 +88,7 @@ public struct LabBuilder: Sendable {
         arrival.summary.isFromCache = hit != nil
         var loop = StepLoop(lab, options: options, planner: planner, from: arrival, cache: cache)
         do {
-            let steps = hit?.steps ?? [.machines] + planner.outline.steps(after: .machines, upTo: .start)
+            let steps = hit?.steps ?? planner.outline.steps(upTo: .start)
             return try await loop.run(steps, observer: Replay(to: .start))
         } catch {
             // The cache keeps the steps that have finished.

@@ -32,8 +32,9 @@ struct MachineRemoval: Sendable {
                     + "give the run machines of its own with --instance NAME, or let it replace these with --in-place")
         }
         let machines = try await lab.machines()
-        try lab.record(.machinesDiscarded)
+        try lab.record(.removalStarted)
         try await remove(machines.map(\.name))
+        try lab.record(.removalFinished)
         try await SnapshotManager(lab).removeIncomplete()
         try? FileManager.default.removeItem(at: lab.store.faultFile(lab.name))
 

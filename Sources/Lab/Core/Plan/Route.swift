@@ -57,8 +57,10 @@ extension Plan {
         let restoring = valid.sorted { $0.position > $1.position }.map { snapshot, position in
             route(from: snapshot, steps: steps(after: position, upTo: target), under: rules)
         }
-        return restoring + [route(from: nil, steps: [.machines] + steps(after: .machines, upTo: target), under: rules)]
+        return restoring + [route(from: nil, steps: steps(upTo: target), under: rules)]
     }
+
+    func steps(upTo target: Position) -> [Position] { entries.map(\.position).filter { $0 <= target } }
 
     func steps(after start: Position, upTo target: Position) -> [Position] {
         entries.map(\.position).filter { start < $0 && $0 <= target }

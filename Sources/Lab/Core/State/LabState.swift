@@ -98,9 +98,12 @@ extension LabState {
             self = previous
             add(machines: leftovers)
         case .machineAdded(let name): add(machines: [name])
-        case .machinesDiscarded:
-            history = History()
+        case .removalStarted:
+            phase = .incomplete
             expire(snapshots.map(\.name))
+        case .removalFinished:
+            history = History()
+            removeUnusedRecords()
         case .settingsChanged(let settings): self.settings = settings
         case .loginsChanged(let logins): self.logins = logins
         case .suspensionChanged(let suspension): self.suspension = suspension

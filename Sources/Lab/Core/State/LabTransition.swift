@@ -22,8 +22,10 @@ enum LabTransition: Sendable {
     /// - Parameter leftovers: the new machines that could not be removed.
     case upRolledBack(to: LabState, leftovers: [String])
     case machineAdded(String)
-    /// Precedes the removal of all machines, which ends their history and their snapshots.
-    case machinesDiscarded
+    /// Precedes the removal of all machines, which ends their snapshots.
+    case removalStarted
+    /// Ends the history. Until then, an interruption leaves machines that still hold their steps.
+    case removalFinished
     case settingsChanged(LabSettings)
     case loginsChanged(LoginKey?)
     case suspensionChanged(Suspension?)

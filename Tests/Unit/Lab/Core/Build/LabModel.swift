@@ -77,8 +77,10 @@ final class LabModel {
         let lab = try workspace()
         let fault =
             chance(0.12)
-            ? ["checkpoint", "rewind", "removeCheckpoint", pick(setup + steps) ?? ""].randomElement(using: &random) : nil
+            ? ["checkpoint", "rewind", "removeCheckpoint", "remove", pick(setup + steps) ?? ""].randomElement(using: &random)
+            : nil
         fixture.fleet.state.withLock { $0.failing = fault.map { [$0] } ?? [] }
+        fixture.fleet.state.withLock { $0.failingRemoves = fault == "remove" ? ["a": 1] : [:] }
         shared.failingCommand.withLock { $0 = fault }
         if let fault { log.append("with a failing \(fault):") }
         if fault == "rewind" { mayUnderclaim = true }
@@ -216,6 +218,9 @@ final class LabModel {
             #expect(journal.filter { $0 != "mine" } == claimedSetup + claimedSteps, context)
             count(claimedSteps.isEmpty ? "exact set-up" : "exact scenario")
         }
+        let histories = [state.history] + state.snapshots.map(\.history)
+        let used = Set(histories.flatMap { state.records.chain(endingAt: $0.lastRecord).map(\.id) })
+        #expect(mayUnderclaim || used.count == state.records.count, "a record has leaked\n\(context)")
         let stored = Set(fixture.fleet.state.withLock { $0.checkpoints.keys })
         #expect(stored.isSubset(of: state.snapshots.map(\.storedName)), "a snapshot has leaked\n\(context)")
         #expect(stored.isSuperset(of: state.snapshots.filter(\.isComplete).map(\.storedName)), "a snapshot is lost\n\(context)")

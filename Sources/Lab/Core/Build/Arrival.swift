@@ -17,6 +17,6 @@ public struct Arrival: Sendable {
     var drift = Drift.none
     let started = Instant.now
 
-    /// True if nobody can have touched the machines, because this command has created them.
+    /// True if this command has created the machines, so that they hold none of the user's changes.
     var isPristine: Bool { method == .recreate }
 }

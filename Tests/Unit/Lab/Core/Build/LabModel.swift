@@ -18,8 +18,8 @@ final class LabModel {
         let seenByTests = Mutex<[[String]]>([])
     }
 
-    /// The numbers of checks that have applied, by name. They show that a search has reached its cases.
-    private(set) var coverage: [String: Int] = [:]
+    /// The checks that have applied, which show that a search has reached their cases.
+    private(set) var appliedChecks: Set<String> = []
     private var log: [String] = []
     private let shared = Shared()
     private let fixture: LabFixture
@@ -105,7 +105,7 @@ final class LabModel {
     private func up(_ lab: Workspace) async throws {
         log.append("up")
         let summary = try await LabBuilder(lab).reach(.start).summary
-        if summary.isFromCache { count("cache hit") }
+        if summary.isFromCache { appliedChecks.insert("cache hit") }
         expectCurrentSetup(in: journal)
     }
 
@@ -163,12 +163,12 @@ final class LabModel {
             expectCurrentSteps(atEndOf: seen)
             guard index > 0 else { continue }
             #expect(!seen.contains("test"), context)
-            count("reset between tests")
+            appliedChecks.insert("reset between tests")
         }
         guard from != nil, report.exitStatus == 0 else { return }
         expectCurrentSetup(in: journal)
         expectCurrentSteps(atEndOf: journal.filter { $0 != "test" })
-        count("run from a checkpoint")
+        appliedChecks.insert("run from a checkpoint")
     }
 
     private func checkpoint(_ lab: Workspace) async throws {
@@ -181,7 +181,7 @@ final class LabModel {
         guard let name = pick(checkpointNames) else { return }
         log.append("rewind \(name)")
         _ = try await SnapshotManager(lab).rewind(to: name)
-        count("rewind")
+        appliedChecks.insert("rewind")
     }
 
     /// Does what a test of `lab run -- COMMAND` does, after a run has verified the lab.
@@ -192,7 +192,7 @@ final class LabModel {
         expectCurrentSetup(in: journal)
         #expect(!journal.contains("test"), context)
         expectCurrentSteps(atEndOf: journal)
-        count("reset")
+        appliedChecks.insert("reset")
     }
 
     private func down() async throws {
@@ -216,7 +216,7 @@ final class LabModel {
         if journal.contains("test") { #expect(state.history.drift == .tests, context) }
         if state.history.drift == .none {
             #expect(journal.filter { $0 != "mine" } == claimedSetup + claimedSteps, context)
-            count(claimedSteps.isEmpty ? "exact set-up" : "exact scenario")
+            appliedChecks.insert(claimedSteps.isEmpty ? "exact set-up" : "exact scenario")
         }
         let histories = [state.history] + state.snapshots.map(\.history)
         let used = Set(histories.flatMap { state.records.chain(endingAt: $0.lastRecord).map(\.id) })
@@ -269,8 +269,6 @@ final class LabModel {
     }
 
     private var checkpointNames: [String] { state?.snapshots.filter { $0.isComplete && $0.kind.isCheckpoint }.map(\.name) ?? [] }
-
-    private func count(_ check: String) { coverage[check, default: 0] += 1 }
 
     private func chance(_ probability: Double) -> Bool { Double.random(in: 0..<1, using: &random) < probability }
 

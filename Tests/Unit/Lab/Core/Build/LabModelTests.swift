@@ -5,16 +5,17 @@ import Testing
 @Suite struct LabModelTests {
     @Test(arguments: [false, true])
     func `the machines always hold the steps that the record claims`(isLight: Bool) async throws {
-        let seeds = Seeds(10, of: "labs").count
-        var coverage: [String: Int] = [:]
-        for seed in Seeds.first..<Seeds.first + UInt64(seeds) {
-            let model = try LabModel(seed: seed, isLight: isLight)
+        let seeds = UInt64(Seeds(10, of: "labs").count)
+        var unchecked: Set = [
+            "exact set-up", "exact scenario", "rewind", "reset", "reset between tests", "run from a checkpoint",
+        ]
+        if !isLight { unchecked.insert("cache hit") }
+        // The search goes on until each check has applied.
+        for offset in 0..<seeds + 200 where offset < seeds || seeds > 1 && !unchecked.isEmpty {
+            let model = try LabModel(seed: Seeds.first + offset, isLight: isLight)
             for _ in 1...50 { try await model.takeRandomAction() }
-            coverage.merge(model.coverage, uniquingKeysWith: +)
+            unchecked.subtract(model.appliedChecks)
         }
-        print("labs (light: \(isLight)): \(coverage.sorted { $0.key < $1.key })")
-        guard seeds > 1 else { return }
-        let expected = ["exact set-up", "exact scenario", "rewind", "reset", "reset between tests", "run from a checkpoint"]
-        #expect(Set(coverage.keys) == Set(expected + (isLight ? [] : ["cache hit"])), "\(coverage)")
+        #expect(unchecked.isEmpty || seeds == 1)
     }
 }

@@ -19,9 +19,7 @@ package struct ResetPoints: RestorePoints {
     func routes(to target: Position, with planner: Planner) throws -> [Route] {
         let state = try lab.state()
         let plan = planner.planOfCurrentRun(in: state)
-        var rules = plan.resetRules
-        // The snapshot of an earlier run lacks what the user has done since.
-        if lab.scope.ownership == .borrowed { rules.run = lab.scope.id }
+        let rules = plan.resetRules.within(lab.scope)
         let routes = plan.routes(to: target, from: state.snapshots, records: state.records, under: rules)
         guard routes.first?.snapshot == nil, lab.capabilities.savesMemory else { return routes }
         guard lab.scope.ownership != .borrowed else {

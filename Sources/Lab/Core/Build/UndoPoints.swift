@@ -27,7 +27,7 @@ struct UndoPoints: RestorePoints {
             let progress = snapshots[index].history.scenario.progress
             snapshots[index].history.scenario.progress = progress.adapted(to: lab.topology.steps)
         }
-        return plan.routes(to: target, from: snapshots, records: state.records, under: plan.undoRules)
+        return plan.routes(to: target, from: snapshots, records: state.records, under: plan.undoRules.within(lab.scope))
     }
 
     func replay(to target: Position) -> Replay { Replay(to: target, for: .learner) }

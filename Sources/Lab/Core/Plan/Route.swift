@@ -18,6 +18,13 @@ struct RestoreRules: Sendable, Equatable {
     var savesOnRoute = false
     /// The ID of the only run whose snapshots may be restored; nil for any.
     var run: String?
+
+    /// Returns the rules for a run. On a borrowed lab, the snapshot of an earlier run lacks what the user has done since.
+    func within(_ scope: RunScope) -> RestoreRules {
+        var rules = self
+        if scope.ownership == .borrowed { rules.run = scope.id }
+        return rules
+    }
 }
 
 extension Plan {

@@ -62,6 +62,19 @@ import Testing
         #expect(report.results.first { $0.hasFailed }?.complaint.contains("restartable: true") == true)
     }
 
+    @Test func `the undo of a run keeps what a lab had before that run`() async throws {
+        let lesson = LessonFixture()
+        defer { lesson.lab.end() }
+        let lab = try lesson.lab.workspace(LessonFixture.lesson)
+        _ = try await MachineReconciler(lab).run()
+        try await SnapshotManager(lab).take(.before(stepAfter: .init(step: 1, name: "prepare"), drift: nil))
+        let error = await #expect(throws: LabError.self) {
+            try await LabBuilder(lab.within(RunScope(.borrowed))).reach(.step(1), from: .undoPoint())
+        }
+        #expect(error?.description.contains("--in-place") == true)
+        #expect(!lesson.lab.fleet.calls.contains { $0.hasPrefix("rewind") })
+    }
+
     @Test func `an undo removes a machine that the exercise has added, and keeps the others`() async throws {
         let lesson = LessonFixture()
         defer { lesson.lab.end() }

@@ -36,12 +36,16 @@ def mount_disks() -> None:
 
 @contextmanager
 def full(disk: Path, free: int = 0) -> Iterator[None]:
+    # A tmpfs of size 0 has no limit and cannot get one again, so the disk must not be empty.
+    filler = disk / "filler"
+    filler.write_text("x")
     # Machines write meanwhile, and the kernel refuses a size below the used space.
     eventually(lambda: subprocess.call(["mount", "-o", f"remount,size={shutil.disk_usage(disk).used + free}", disk]) == 0, 30)
     try:
         yield
     finally:
         sh(f"mount -o remount,size={ROOM} {disk}")
+        filler.unlink()
 
 
 def stop_libvirt(number: signal.Signals = signal.SIGTERM) -> None:

@@ -150,10 +150,11 @@ struct LabCommand: AsyncParsableCommand {
             CommandGroup(
                 name: "Lifecycle",
                 subcommands: [
-                    Up.self, Provision.self, Down.self, Status.self, List.self, Suspend.self, Resume.self, Promote.self,
+                    Init.self, Up.self, Provision.self, Down.self, Status.self, List.self, Suspend.self, Resume.self,
+                    Promote.self,
                     Demote.self,
                     Validate.self,
-                    Pull.self, HostCommand.self, Advise.self,
+                    Pull.self, CacheCommand.self, HostCommand.self, Advise.self,
                 ]),
             CommandGroup(
                 name: "Fault and checkpoint",

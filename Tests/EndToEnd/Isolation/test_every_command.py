@@ -112,15 +112,15 @@ CASES = {
 HARMLESS = {
     "only reads": {
         "lab": "advise, checkpoints, evidence, explain, graph, inventory, logs, ls, ssh-config, status, validate, wait, class ls, class sheet, "
-        "host ls, help",
+        "cache ls, host ls, help",
         "machine": "active, config, console, completion, doctor, env, help, inspect, ip, ls, status, url, version",
     },
     "only stops, saves or removes": {
-        "lab": "checkpoint, down, suspend, end-faults, class down, host rm",
+        "lab": "checkpoint, down, suspend, end-faults, cache rm, class down, host rm",
         "machine": "kill, rm, stop, suspend, uninstall",
     },
     "only copies files and images, or forwards ports": {
-        "lab": "scp, forward, load, pull, host add",
+        "lab": "scp, forward, init, load, pull, host add",
         "machine": "image, mount, registry, scp",
     },
     "only configures the engine or the swarm": {

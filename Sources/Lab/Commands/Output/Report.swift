@@ -30,6 +30,7 @@ extension Terminal {
     static func print(json value: some Encodable) throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        encoder.dateEncodingStrategy = .iso8601
         write(jsonLine(String(decoding: try encoder.encode(value), as: UTF8.self)), to: .output)
     }
 

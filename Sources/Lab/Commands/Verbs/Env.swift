@@ -14,8 +14,8 @@ struct Env: LabVerb {
     @Option(help: ArgumentHelp("Use this machine instead of the first manager.", valueName: "machine"))
     var on: String?
 
-    /// Prints the whole ``LabEnvironment`` of tests as JSON, with null for a variable to remove. The pytest plugin applies it.
-    @Flag(help: .private)
+    @Flag(
+        help: "Close the lab's network, and print the environment of its tests as JSON. A variable with null has to be removed.")
     var forTests = false
 
     @Argument(help: "Lab file, or name of a lab that is up.")

@@ -5,6 +5,24 @@ import LabFile
 import MachineHost
 
 struct Up: ReportingVerb {
+    struct Result: Report {
+        enum Origin: String, Encodable { case new, cache, running }
+
+        let lab: String
+        let origin: Origin
+        /// The seconds since the machines were built, or since a running lab came up.
+        let age: Int
+        let setupSteps: Int
+
+        init(_ state: LabState, after arrival: Arrival) {
+            let summary = arrival.summary
+            lab = state.name
+            origin = arrival.method == .keep ? .running : summary.isFromCache ? .cache : .new
+            age = max(0, Int(Date().timeIntervalSince(summary.cacheDate ?? state.created)))
+            setupSteps = summary.setupSteps
+        }
+    }
+
     static let configuration = CommandConfiguration(
         abstract: "Bring a lab up: create, start or resume its machines, form the swarm and run the set-up.",
         discussion: "Run it again to repair a lab; anything that matches the lab file stays as it is.")
@@ -16,6 +34,12 @@ struct Up: ReportingVerb {
 
     @Flag(help: "Remove the lab first, with its volumes and checkpoints, so that all machines match an edited lab file.")
     var recreate = false
+
+    @Option(
+        help: ArgumentHelp(
+            "Create this checkpoint once the lab is up. New virtual machines share it with the cache, which takes no time.",
+            valueName: "name"))
+    var checkpoint: String?
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))
     var lab: String?
@@ -36,7 +60,8 @@ struct Up: ReportingVerb {
         return found
     }
 
-    func perform() async throws -> LabReport {
+    func perform() async throws -> Result {
+        if let checkpoint { try SnapshotManager.validate(checkpoint) }
         var flags = try up.flags()
         flags.system = try systems.list.only()
         let recreated = recreate ? try await labToRecreate() : nil
@@ -50,7 +75,9 @@ struct Up: ReportingVerb {
                     recreated, settings: opened.settings, fleet: opened.fleet, store: opened.store, isFresh: opened.isFresh,
                     events: opened.events)
             }
-            let summary = try await LabBuilder(workspace, options: up.lab).reach(.start).summary
+            let arrival = try await LabBuilder(workspace, options: up.lab).reach(.start)
+            if let checkpoint { try await SnapshotManager(workspace).create(checkpoint, at: arrival) }
+            let summary = arrival.summary
             progress.finish()
             // In a pipe, every change has already been printed as an event.
             if Terminal.isOutputTerminal { summary.swarm.forEach(Terminal.print) }
@@ -60,10 +87,10 @@ struct Up: ReportingVerb {
                 Terminal.print("Not created yet, because steps create them (lab run): \(createdBySteps.joined(separator: ", "))")
             }
             Terminal.print(
-                summary.isNothing
+                summary.isNothing && checkpoint == nil
                     ? "Lab \"\(workspace.name)\" is up; nothing to do (\(time))"
                     : "Lab \"\(workspace.name)\" is up (\(time))")
-            return LabReport(lab: workspace.name)
+            return Result(try workspace.store.loadUp(workspace.name), after: arrival)
         }
     }
 }

@@ -11,7 +11,7 @@ struct Validate: AsyncParsableCommand {
 
     @OptionGroup var options: LabOptions
 
-    @Option(help: "Output format: text, or json with the keys name, steps, strict, faithful and testOrchestrator.")
+    @Option(help: "Output format: text, or json with the keys name, steps, strict, faithful, savesMemory and testOrchestrator.")
     var format = OutputFormat.text
 
     @Flag(help: "Check only the lab file, and not the folders, files and images that it names.")
@@ -42,7 +42,8 @@ struct Validate: AsyncParsableCommand {
             let settings = try await LabSettings.resolve(flags, for: found, storedIn: nil, on: options.fleet())
             return Terminal.print(
                 #"{"name": "\#(lab.name)", "steps": \#(lab.steps.count), "strict": \#(lab.isStrict), "#
-                    + #""faithful": \#(settings.isFaithful), "testOrchestrator": "\#(settings.orchestrator.rawValue)"}"#
+                    + #""faithful": \#(settings.isFaithful), "savesMemory": \#(settings.capabilities.savesMemory), "#
+                    + #""testOrchestrator": "\#(settings.orchestrator.rawValue)"}"#
             )
         }
         let shown = found.file.shownPath

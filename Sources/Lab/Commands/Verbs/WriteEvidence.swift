@@ -36,8 +36,10 @@ struct WriteEvidence: ReportingVerb {
     @Flag(help: "First save all machines in a checkpoint, and print the command that returns to it.")
     var checkpoint = false
 
-    /// The path of a ``MaskingRequest`` in JSON, whose answer is printed instead of writing evidence. The pytest plugin uses it.
-    @Option(help: .private)
+    @Option(
+        help: ArgumentHelp(
+            "Write no evidence, and print this JSON file with the lab's secrets masked. It has two lists of texts: \"captured\" for "
+                + "the output of commands, and \"own\" for your source code and messages.", valueName: "file"))
     var mask: String?
 
     @Argument(help: "Lab file, or name of a lab that is up.", completion: .file(extensions: ["yaml", "yml"]))

@@ -8,8 +8,27 @@ import Processes
 
 /// Resumes a lab that is down from the ``LabCache``, and saves the steps that it then runs for the next time.
 struct BuildCache: Sendable {
+    /// The result of a search in the cache.
+    struct Lookup: Sendable {
+        /// The route from the restored snapshot; nil if the lab is still down.
+        var route: Route?
+        /// When the restored machines were built.
+        var built: Date?
+        /// Why steps have to run.
+        var missReason: String?
+    }
+
+    /// The nearest valid snapshot in one version of a set-up.
+    private struct Match {
+        let route: Route
+        let snapshot: Snapshot
+        let mismatch: PlanMismatch?
+    }
+
     /// The inputs of the lab's machines.
     let machinesKey: StepKey
+    /// Stored with each new snapshot, for `lab cache`.
+    var missReason: String?
     private let lab: Workspace
     private let cache: LabCache
     private let options: BuildOptions
@@ -49,38 +68,50 @@ struct BuildCache: Sendable {
     // MARK: Resuming
 
     /// Restores the nearest valid snapshot in the cache.
-    ///
-    /// - Returns: the route from that snapshot; nil after a miss, which leaves the lab down.
-    func resume(with planner: Planner) async throws -> Route? {
-        if !lab.isFresh, let entry = try await usableEntry(), let route = try await resume(from: entry, with: planner) {
-            return route
-        }
-        try await cache.parking.trimParked(to: cache.limit, leaving: 0)
-        return nil
+    func resume(with planner: Planner) async throws -> Lookup {
+        let lookup = lab.isFresh ? Lookup(missReason: "--fresh was given") : try await resumeBestEntry(with: planner)
+        if lookup.route == nil { try await cache.parking.trimParked(to: cache.limit, leaving: 0) }
+        return lookup
     }
 
-    private func usableEntry() async throws -> LabCache.Entry? {
+    private func resumeBestEntry(with planner: Planner) async throws -> Lookup {
         func changes(_ entry: LabCache.Entry) -> [String] { machinesKey.changes(since: entry.lab.steps.first?.key ?? StepKey()) }
-        guard let entry = cache.entries(of: lab.name).min(by: { changes($0).count < changes($1).count }) else { return nil }
+        guard let entry = cache.entries(of: lab.name).min(by: { changes($0).count < changes($1).count }) else {
+            return Lookup(missReason: "the lab had no entry")
+        }
         guard changes(entry).isEmpty else { return miss(changes(entry).changePhrase) }
         guard !entry.parked.note.hasExpired else { return miss("its entry has expired") }
         // `MachineReconciler` rejects machines that belong to others.
         let present = Set(try await lab.fleet.lifecycle.machines().map(\.name))
-        return present.isDisjoint(with: lab.topology.machines.map(\.name)) ? entry : nil
+        guard present.isDisjoint(with: lab.topology.machines.map(\.name)) else { return Lookup() }
+        guard let match = try await bestMatch(in: entry.lab, with: planner) else { return miss("its entry is damaged") }
+        return try await resume(match, of: entry)
     }
 
-    private func resume(from entry: LabCache.Entry, with planner: Planner) async throws -> Route? {
-        let records = entry.lab.steps
-        var plan = try await planner.plan(verifying: records, among: [.known, .possible])
-        plan.expect(machinesKey, at: .machines, checking: .known)
-        guard let route = plan.routes(to: .start, from: entry.lab.snapshots, records: records, under: Plan.cacheRules).first,
-            let snapshot = route.snapshot
-        else { return miss("its entry is damaged") }
-        let mismatch = plan.mismatch(with: CompletedStep.all(in: History(lastRecord: records.last?.id), records: records))
-        announce(entry, setupSteps: lab.topology.setup.count - route.steps.count, before: mismatch)
+    /// Returns the match that leaves the fewest steps to run. Of equal ones, the most recently used version wins.
+    private func bestMatch(in cached: CachedLab, with planner: Planner) async throws -> Match? {
+        var memo = Planner.InputMemo()
+        var best: Match?
+        for version in cached.versions where best?.route.steps.isEmpty != true {
+            // A plan has keys only for the version that it has verified, so it must not see the snapshots of others.
+            var plan = try await planner.plan(verifying: version, among: [.known, .possible], memo: &memo)
+            plan.expect(machinesKey, at: .machines, checking: .known)
+            let routes = plan.routes(to: .start, from: cached.snapshots(of: version), records: version, under: Plan.cacheRules)
+            guard let route = routes.first, let snapshot = route.snapshot, route.steps.count < best?.route.steps.count ?? .max
+            else { continue }
+            let mismatch = plan.mismatch(with: CompletedStep.all(in: History(lastRecord: version.last?.id), records: version))
+            best = Match(route: route, snapshot: snapshot, mismatch: mismatch)
+        }
+        return best
+    }
+
+    private func resume(_ match: Match, of entry: LabCache.Entry) async throws -> Lookup {
+        let cachedSteps = lab.topology.setup.count - match.route.steps.count
+        announce(entry, setupSteps: cachedSteps, before: match.mismatch)
         do {
-            try await restore(snapshot, of: entry)
-            return route
+            try await restore(match, of: entry)
+            let reason = match.mismatch?.description ?? "step \(cachedSteps + 1) of the set-up was not cached"
+            return Lookup(route: match.route, built: entry.parked.note.built, missReason: reason)
         } catch {
             var down = LabDown(lab.name, fleet: lab.fleet, store: lab.store, parallel: options.parallel)
             down.fillsCache = false
@@ -94,7 +125,8 @@ struct BuildCache: Sendable {
     }
 
     /// Unparks the machines at a snapshot. After a failure, the lab has to be taken down.
-    private func restore(_ snapshot: Snapshot, of entry: LabCache.Entry) async throws {
+    private func restore(_ match: Match, of entry: LabCache.Entry) async throws {
+        let snapshot = match.snapshot
         let definition = LabTransition.Definition(lab, machineSettings: MachineSettingsRecord.all(of: lab))
         try lab.record(.unparkingStarted(definition, entry.lab, snapshot))
         for request in lab.requests { lab.events(.machine(request.name, "resuming")) }
@@ -107,17 +139,18 @@ struct BuildCache: Sendable {
         try await images.restore(from: folder.appending(path: snapshot.storedName))
         let snapshots = SnapshotManager(lab.quiet, timeout: min(options.timeout, options.recoveryTimeout))
         try await snapshots.restore(snapshot)
-        for outdated in try await snapshots.prune(for: .cacheHit) {
-            try? FileManager.default.removeItem(at: folder.appending(path: outdated.storedName))
+        if !match.route.steps.isEmpty {
+            for outdated in try await snapshots.prune(for: cache.retention(forNewVersionOf: entry)) {
+                try? FileManager.default.removeItem(at: folder.appending(path: outdated.storedName))
+            }
         }
-        try await waitForMaintenance(after: Date().timeIntervalSince(entry.parked.note.built))
+        if lab.startsMaintenance(afterJumpFrom: entry.parked.note.built) { try await waitForMaintenance() }
         for request in requests { lab.events(.machineDone(request.name, "resumed")) }
         if let notice = await standIns { lab.events(.note(notice)) }
     }
 
     /// Waits for the daily jobs that the jump of a cloud image's clock has started, because they lock its packages.
-    private func waitForMaintenance(after age: TimeInterval) async throws {
-        guard age > 600 else { return }
+    private func waitForMaintenance() async throws {
         let script = ShellScript(PackageResources.await_maintenance_sh).text
         try await forEachConcurrently(lab.systemMachines.sorted(), limit: 8) { [lab] machine in
             lab.events(.machine(machine, "waiting for the system's daily jobs"))
@@ -133,9 +166,9 @@ struct BuildCache: Sendable {
         lab.events(.note("Resuming lab \"\(lab.name)\" from the cache\(place); it was built \(age) ago\(change)"))
     }
 
-    private func miss<Hit>(_ reason: String) -> Hit? {
+    private func miss(_ reason: String) -> Lookup {
         lab.events(.note("Lab \"\(lab.name)\" cannot come from the cache, because \(reason)"))
-        return nil
+        return Lookup(missReason: reason)
     }
 
     private static func age(_ seconds: TimeInterval) -> String {
@@ -152,7 +185,7 @@ struct BuildCache: Sendable {
     func save(at position: Position) async throws {
         let state = try lab.state()
         let chain = state.chain
-        guard state.cached.steps.count == chain.count - 1 else { return }
+        guard state.cachedChain.count == chain.count - 1 else { return }
         do {
             if let obstacle = chain.last?.key.obstacle { throw LabError(obstacle) }
             try await takeSnapshot(of: chain.first?.machines, isFinal: chain.count == lab.topology.setup.count + 1)
@@ -175,7 +208,8 @@ struct BuildCache: Sendable {
         }
         lab.events(.machine("cache", "saving the machines"))
         defer { lab.events(.machineDone("cache", "finished")) }
-        let request = SnapshotManager.Request(kind: .cache, name: Snapshot.uniqueName(for: .cache), waitsUntilIdle: isFinal)
+        let request = SnapshotManager.Request(
+            kind: .cache, name: Snapshot.uniqueName(for: .cache), waitsUntilIdle: isFinal, missReason: missReason)
         try await SnapshotManager(lab.quiet).take(request) { snapshot in
             try cache.parking.saveFiles(of: machines.map(\.name), at: snapshot.storedName)
             try await images.save(to: folder.appending(path: snapshot.storedName))

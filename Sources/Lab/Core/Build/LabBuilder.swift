@@ -46,9 +46,8 @@ public struct LabBuilder: Sendable {
             return try await restore(target, from: ResetPoints(lab, timeout: options.recoveryTimeout), fallsBack: fallsBack)
         case .undoPoint(let fallsBack): return try await restore(target, from: UndoPoints(lab), fallsBack: fallsBack)
         case .newMachines:
-            let addresses = try await MachineRemoval(lab).removeAll(within: command)
-            var loop = StepLoop(lab, options: options, planner: planner, from: Arrival(method: .recreate), addresses: addresses)
-            return try await loop.run(planner.outline.steps(upTo: target), observer: Replay(to: target))
+            let route = Route(steps: planner.outline.steps(upTo: target))
+            return try await replaceMachines(following: route, savingTo: nil, observer: Replay(to: target))
         }
     }
 
@@ -82,13 +81,14 @@ public struct LabBuilder: Sendable {
     }
 
     private func create() async throws -> Arrival {
-        let cache = try await BuildCache(for: lab, options: options)
-        let hit = try await cache?.resume(with: planner)
+        var cache = try await BuildCache(for: lab, options: options)
+        let lookup = try await cache?.resume(with: planner)
+        cache?.missReason = lookup?.missReason
         var arrival = Arrival(method: .recreate)
-        arrival.summary.isFromCache = hit != nil
+        arrival.summary.cacheDate = lookup?.built
         var loop = StepLoop(lab, options: options, planner: planner, from: arrival, cache: cache)
         do {
-            let steps = hit?.steps ?? planner.outline.steps(upTo: .start)
+            let steps = lookup?.route?.steps ?? planner.outline.steps(upTo: .start)
             return try await loop.run(steps, observer: Replay(to: .start))
         } catch {
             // The cache keeps the steps that have finished.
@@ -130,9 +130,16 @@ public struct LabBuilder: Sendable {
             }
         }
         try points.checkReplacementOfMachines()
+        return try await replaceMachines(
+            following: routes[routes.count - 1], savingTo: points, observer: points.replay(to: target))
+    }
+
+    private func replaceMachines(following route: Route, savingTo points: (any RestorePoints)?, observer: Replay) async throws
+        -> Arrival
+    {
         let addresses = try await MachineRemoval(lab).removeAll(within: command)
         var loop = StepLoop(lab, options: options, planner: planner, from: Arrival(method: .recreate), addresses: addresses)
-        return try await loop.follow(routes[routes.count - 1], savingTo: points, observer: points.replay(to: target))
+        return try await loop.follow(route, savingTo: points, observer: observer)
     }
 
     private func replay(_ steps: [Position], from arrival: Arrival) async throws -> Arrival {

@@ -5,6 +5,12 @@ import LabFile
 ///
 /// Only the record of a step says which files it uses, so a plan has keys for the steps that have run.
 struct Planner: Sendable {
+    /// The inputs that have been read for one comparison. Versions of a set-up share them, which saves building images again.
+    struct InputMemo {
+        /// By the ID of the previous step's record.
+        fileprivate var keys: [Int: [(observed: ObservedFiles?, key: StepKey)]] = [:]
+    }
+
     let lab: Workspace
     let project: ProjectTree
 
@@ -18,9 +24,14 @@ struct Planner: Sendable {
 
     /// Returns a plan with the current keys of recorded set-up steps. It ends at the first mismatch, because a key may need a build.
     func plan(verifying chain: [StepRecord], among inputs: StepKey.Inputs) async throws -> Plan {
+        var memo = InputMemo()
+        return try await plan(verifying: chain, among: inputs, memo: &memo)
+    }
+
+    func plan(verifying chain: [StepRecord], among inputs: StepKey.Inputs, memo: inout InputMemo) async throws -> Plan {
         var plan = outline
         for number in chain.indices.dropFirst().prefix(lab.topology.setup.count) {
-            let key = try await currentKey(of: chain[number], number: number, after: chain[number - 1])
+            let key = try await currentKey(of: chain[number], number: number, after: chain[number - 1], memo: &memo)
             plan.expect(key, at: .setup(number), checking: inputs)
             if plan.mismatch(with: CompletedStep(position: .setup(number), key: chain[number].key)) != nil { break }
         }
@@ -74,9 +85,17 @@ struct Planner: Sendable {
         return StepInputs(lab: lab, setup: setup, before: record, environment: environment, project: project)
     }
 
-    private func currentKey(of record: StepRecord, number: Int, after previous: StepRecord) async throws -> StepKey {
-        var key = try await inputs(of: lab.topology.setup[number - 1], after: previous).key(
-            builds: true, observed: record.observed)
+    private func currentKey(of record: StepRecord, number: Int, after previous: StepRecord, memo: inout InputMemo) async throws
+        -> StepKey
+    {
+        var key: StepKey
+        if let known = memo.keys[previous.id]?.first(where: { $0.observed == record.observed }) {
+            key = known.key
+        } else {
+            let inputs = try await inputs(of: lab.topology.setup[number - 1], after: previous)
+            key = try await inputs.key(builds: true, observed: record.observed)
+            memo.keys[previous.id, default: []].append((record.observed, key))
+        }
         if !record.key.isObserved { key = key.comparable(toUnobserved: record.key, in: lab) }
         if let observed = record.observed {
             for name in observed.laterOutputs.subtracting(observed.inputs) { key.adopt(name, from: record.key) }

@@ -63,7 +63,7 @@ public struct LabDown: Sendable {
 
     /// Returns the machines that are in the cache now. After a failure, they are removed like the others.
     private func park(_ state: LabState, _ machines: [FleetMachine]) async -> [String] {
-        guard !state.cached.steps.isEmpty else { return [] }
+        guard !state.cachedChain.isEmpty else { return [] }
         do {
             return try await uninterrupted {
                 guard fillsCache, let cache = try LabCache(fleet, store) else { return [] }

@@ -18,7 +18,7 @@ package struct SwarmOutline: Sendable {
     }
 
     /// Returns the same as a lab file. The lab's state has it, so that later commands can open a lab that was kept.
-    func source() throws -> String {
+    package func source() throws -> String {
         func quoted(_ text: String) -> Node { Node(text, .implicit, .doubleQuoted) }
         func settings(of machine: TopologyMachine) -> Node {
             guard !machine.labels.isEmpty else { return Node(machine.role.rawValue) }

@@ -18,6 +18,9 @@ struct LabCache: Sendable {
 
     static let sizeVariable = "LAB_CACHE_SIZE"
 
+    /// The most versions of a set-up in one entry.
+    static let maxVersions = 5
+
     /// - Returns: nil if the fleet has no cache.
     /// - Throws: ``LabError`` if the limit is no size.
     init?(_ fleet: any Fleet, _ store: LabStore, environment: [String: String] = ProcessInfo.processInfo.environment) throws {
@@ -34,9 +37,15 @@ struct LabCache: Sendable {
     /// Returns the entries of a lab, the last one that was used first.
     func entries(of name: String) -> [Entry] {
         ParkingLot(store: store.machines).entries.filter { $0.note.owner == name }.compactMap { entry in
-            let file = entry.attachments.appending(path: CachedLab.fileName)
-            return (try? CachedLab(json: Data(contentsOf: file))).map { Entry(parked: entry, lab: $0) }
+            CachedLab(attachments: entry.attachments).map { Entry(parked: entry, lab: $0) }
         }
+    }
+
+    /// Returns the policy that makes room in an entry for another version.
+    func retention(forNewVersionOf entry: Entry) -> Retention {
+        // An entry that outgrows the limit is evicted whole, so a large one loses a version for each that it gains.
+        let capacity = entry.parked.note.size > limit / 2 ? entry.lab.versions.count : Self.maxVersions
+        return .newCacheVersion(keeping: max(0, min(capacity, Self.maxVersions) - 1))
     }
 
     /// Moves the machines of a lab's cached steps into the cache, unless one was replaced. Other machines stay.
@@ -44,7 +53,7 @@ struct LabCache: Sendable {
     /// - Returns: the machines that are parked.
     func park(_ state: LabState, among present: [FleetMachine]) async throws -> [String] {
         let cached = state.cached
-        guard limit > 0, state.phase != .inTransit, let first = cached.snapshots.first else { return [] }
+        guard limit > 0, state.phase != .inTransit, let first = state.cachedChain.first else { return [] }
         let note = ParkingLot.Note(owner: state.name, built: first.created)
         let areThere = first.machines.allSatisfy { saved in present.contains { $0.id == saved.id && $0.problem == nil } }
         guard areThere, !note.hasExpired else { return [] }

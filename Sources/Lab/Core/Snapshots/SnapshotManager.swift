@@ -17,6 +17,7 @@ public struct SnapshotManager: Sendable {
         /// Waits until the machines have nothing to do, so that a rewind takes less time.
         var waitsUntilIdle = false
         var mountedNodes: [String]?
+        var missReason: String?
 
         static func before(stepAfter progress: ScenarioProgress, drift: Drift?) -> Request {
             Request(kind: .step, name: Snapshot.name(beforeStep: progress.step + 1), progress: progress, drift: drift)
@@ -61,15 +62,27 @@ public struct SnapshotManager: Sendable {
     /// - Throws: ``LabError``, or the fleet's error after cleaning up.
     @discardableResult
     public func create(_ name: String, replaces: Bool = false, whenIdle: Bool = false) async throws -> Snapshot {
-        guard Names.isCheckpoint(name) else {
-            throw LabError("\"\(name.prefix(80))\" is not a valid checkpoint name: \(Names.checkpointRule)")
-        }
+        try Self.validate(name)
         if let old = try lab.state().snapshot(name), !replaces {
             throw LabError(
                 "lab \"\(lab.name)\" already has a checkpoint \"\(name)\" from \(old.created.formatted(.iso8601)); "
                     + "choose another name, or replace it with --replace")
         }
         return try await take(Request(kind: .manual, name: name, waitsUntilIdle: whenIdle))
+    }
+
+    /// Creates a checkpoint of a lab that has just come up. New machines share the cache's snapshot, which takes no time.
+    public func create(_ name: String, at arrival: Arrival) async throws {
+        try Self.validate(name)
+        if arrival.isPristine, try shareCacheSnapshot(Request(kind: .manual, name: name)) { return }
+        try await create(name, whenIdle: true)
+    }
+
+    /// - Throws: ``LabError`` if a user may not give a checkpoint this name.
+    public static func validate(_ name: String) throws {
+        guard Names.isCheckpoint(name) else {
+            throw LabError("\"\(name.prefix(80))\" is not a valid checkpoint name: \(Names.checkpointRule)")
+        }
     }
 
     /// Saves the state of all machines. A snapshot of the same name stays until the new one is complete.
@@ -114,11 +127,12 @@ public struct SnapshotManager: Sendable {
     /// Records a snapshot that shares the data of the cache's last one, which saves nothing again. The caller knows that the
     /// machines have not changed since.
     ///
-    /// - Returns: false if the cache has no snapshot of the current state, or if the name is taken.
+    /// - Returns: false if the name is taken, if the cache has no snapshot of the current state, or if each rewind to it would start
+    ///   the daily jobs of a cloud image.
     func shareCacheSnapshot(_ request: Request) throws -> Bool {
         let state = try lab.state()
-        guard state.snapshot(request.name) == nil, var snapshot = state.cached.snapshots.last,
-            snapshot.history.lastRecord == state.history.lastRecord
+        guard state.snapshot(request.name) == nil, var snapshot = state.cachedChain.last,
+            snapshot.history.lastRecord == state.history.lastRecord, !lab.startsMaintenance(afterJumpFrom: snapshot.created)
         else { return false }
         snapshot.name = request.name
         snapshot.kind = request.kind
@@ -150,7 +164,7 @@ public struct SnapshotManager: Sendable {
             machines: machines.map { .init($0.name, id: $0.id) }, history: history(for: request, in: state),
             processor: savesMemory ? lab.fleet.host.processor : nil, swarm: swarm, faults: faults,
             unresponsive: Set(running).subtracting(responses.keys).sorted(), provisioning: state.provisioning,
-            mountedNodes: request.mountedNodes)
+            mountedNodes: request.mountedNodes, missReason: request.missReason)
     }
 
     private func history(for request: Request, in state: LabState) -> History {

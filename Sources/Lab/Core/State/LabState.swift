@@ -43,7 +43,7 @@ public struct LabState: Codable, Sendable, Equatable {
     private(set) var history = History()
     /// The records that ``history`` and the snapshots refer to.
     private(set) var records: [StepRecord] = []
-    /// In order of creation, including incomplete ones.
+    /// Includes incomplete ones. Checkpoints are in order of creation.
     private(set) var snapshots: [Snapshot] = []
 
     /// The key of the provisioning in ``machineSettings``.
@@ -55,12 +55,22 @@ public struct LabState: Codable, Sendable, Equatable {
     /// The machines, and then each completed step of the set-up.
     var chain: [StepRecord] { records.chain(endingAt: history.lastRecord) }
 
-    /// The first steps of ``chain`` that have a snapshot for the cache.
-    var cached: CachedLab {
-        let saved = Dictionary(grouping: snapshots.filter { $0.kind == .cache && $0.isComplete }, by: \.history.lastRecord)
-        let steps = Array(chain.prefix { saved[$0.id] != nil })
-        return CachedLab(steps: steps, snapshots: steps.compactMap { saved[$0.id]?.last })
+    /// The cache's snapshots of the first steps of ``chain``, up to the first step that has none.
+    var cachedChain: [Snapshot] {
+        let saved = Dictionary(grouping: cacheSnapshots, by: \.history.lastRecord)
+        return chain.prefix { saved[$0.id] != nil }.compactMap { saved[$0.id]?.last }
     }
+
+    /// The entry that the lab leaves in the cache: earlier versions of its set-up, and then ``cachedChain``.
+    var cached: CachedLab {
+        let current = cachedChain
+        let names = Set(current.map(\.name))
+        let all = cacheSnapshots.filter { !names.contains($0.name) } + current
+        let saved = Set(all.map(\.history.lastRecord))
+        return CachedLab(steps: records.filter { saved.contains($0.id) }, snapshots: all)
+    }
+
+    private var cacheSnapshots: [Snapshot] { snapshots.filter { $0.kind == .cache && $0.isComplete } }
 
     /// True if only the command that holds the lab's lock has a use for it.
     public var isAbandonedIfUnlocked: Bool { lifetime == .temporary || phase == .inTransit }

@@ -10,8 +10,8 @@ enum Retention {
     case undo(toStep: Int)
     /// A lesson has saved the machines' memory. The first snapshot and the two newest stay, because each takes much disk space.
     case exerciseSaved
-    /// The lab has resumed from the cache, before the steps that have changed.
-    case cacheHit
+    /// The lab has resumed from the cache, and is about to add a version of its set-up. This many earlier versions stay.
+    case newCacheVersion(keeping: Int)
 
     /// Returns the snapshots that expire on this occasion.
     func expired(in state: LabState) -> [Snapshot] {
@@ -25,9 +25,10 @@ enum Retention {
         case .provisioning: return snapshots(.step, .restart)
         case .undo(let step): return snapshots(.step).filter { $0.history.scenario.progress.step > step }
         case .exerciseSaved: return snapshots(.step).dropFirst().dropLast(2)
-        case .cacheHit:
-            let current = Set<Int?>(state.chain.map(\.id))
-            return snapshots(.cache).filter { !current.contains($0.history.lastRecord) }
+        case .newCacheVersion(let count):
+            let others = state.cached.versions.filter { $0.last?.id != state.history.lastRecord }
+            let kept = Set<Int?>((state.chain + others.prefix(count).joined()).map(\.id))
+            return snapshots(.cache).filter { !kept.contains($0.history.lastRecord) }
         }
     }
 }

@@ -50,6 +50,8 @@ public struct Snapshot: Codable, Sendable, Equatable {
     var provisioning: [String: String] = [:]
     /// For ``Kind/restart``: the services and nodes of the tasks that write to their node's disk.
     var mountedNodes: [String]?
+    /// For ``Kind/cache``: why the step had to run.
+    var missReason: String?
     /// False while the snapshot is being created or removed, and after an interruption of either.
     var isComplete = false
 

@@ -161,6 +161,9 @@ public struct Workspace: Sendable {
     /// The names of the machines that run a cloud image.
     var systemMachines: Set<String> { Set(topology.machines.filter { $0.request.system != nil }.map(\.name)) }
 
+    /// Returns true if setting the clocks from this date to now may start the daily jobs of a cloud image.
+    func startsMaintenance(afterJumpFrom date: Date) -> Bool { !systemMachines.isEmpty && Date().timeIntervalSince(date) > 600 }
+
     /// False if no machine gets Docker.
     var hasEngines: Bool { topology.machines.contains { request(for: $0).hasEngine } }
 

@@ -46,7 +46,8 @@ struct CommandLineFixture {
             makeFleet: { _ in fleet }, write: { stream, data in captured.add(stream, data) }, isTerminal: false,
             environment: environment)
         // Options must precede `--`.
-        let words = words.isEmpty ? [] : [words[0], "--storage-path", root.path] + words.dropFirst()
+        let verbs = words.first == "cache" ? 2 : 1
+        let words = words.isEmpty ? [] : Array(words.prefix(verbs)) + ["--storage-path", root.path] + words.dropFirst(verbs)
         let status = await LabProgram.run(words, in: context)
         return Outcome(status: status, output: captured.text(.output), errors: captured.text(.errors))
     }

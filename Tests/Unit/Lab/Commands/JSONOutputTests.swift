@@ -8,7 +8,7 @@ import Testing
     private let lab = "{name: j, managers: 1, workers: 1}"
 
     @Test(arguments: [
-        ["up"], ["checkpoint", "j", "new"], ["rewind", "j", "base"], ["suspend"], ["resume"], ["fault", "kill", "worker-1"],
+        ["checkpoint", "j", "new"], ["rewind", "j", "base"], ["suspend"], ["resume"], ["fault", "kill", "worker-1"],
         ["heal"],
         ["promote", "worker-1"], ["down"],
     ])

@@ -113,6 +113,7 @@ final class LabModel {
         switch Int.random(in: 0..<10, using: &random) {
         case 0: memory += 1
         case 1..<4: setup = edited(setup, prefix: "setup")
+        case 4: setup = pick(versions.suffix(6).map { $0.setup.map(\.step.name) }) ?? setup
         default: steps = edited(steps, prefix: "step")
         }
         log.append("edit: \(memory) \(setup) \(steps)")

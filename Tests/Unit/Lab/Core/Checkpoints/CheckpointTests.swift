@@ -332,7 +332,9 @@ import Testing
         let (fixture, checkpoints) = try await fixture()
         defer { fixture.end() }
         try await checkpoints.create(name)
-        for occasion in [Retention.newRun, .newSeries, .provisioning, .cacheHit] { try await checkpoints.prune(for: occasion) }
+        for occasion in [Retention.newRun, .newSeries, .provisioning, .newCacheVersion(keeping: 0)] {
+            try await checkpoints.prune(for: occasion)
+        }
         #expect(try checkpoints.checkpoints().map(\.name) == [name])
     }
 

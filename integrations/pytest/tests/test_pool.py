@@ -4,10 +4,12 @@ import os
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import wait
 from pathlib import Path
 
 import pytest
 from pytest_swarmlab import CommandFailed, folders, pool, slots
+from pytest_swarmlab.startup import Startup
 
 
 class FakeSwarm:
@@ -19,13 +21,15 @@ class FakeSwarm:
     fails_to_reset: bool
     saved: list[str]
     """The swarms for which a checkpoint was tried."""
+    startups: list[Startup]
 
     def __init__(self, file: Path, instance: str) -> None:
         self.instances.append(instance)
         self.number = str(len(self.instances))
         self.can_reset = False
 
-    def create(self, with_checkpoint: bool, start: object) -> None:
+    def create(self, with_checkpoint: bool, startup: Startup) -> None:
+        self.startups.append(startup)
         self.log.append(f"create {self.number}")
         if with_checkpoint:
             self.saved.append(self.number)
@@ -50,6 +54,7 @@ def fake(monkeypatch: pytest.MonkeyPatch) -> type[FakeSwarm]:
     monkeypatch.setattr(pool, "Swarm", FakeSwarm)
     monkeypatch.setattr(slots, "run", lambda *command: "")
     FakeSwarm.instances = []
+    FakeSwarm.startups = []
     FakeSwarm.log, FakeSwarm.is_light, FakeSwarm.fails_to_reset, FakeSwarm.saved = [], False, False, []
     return FakeSwarm
 
@@ -92,6 +97,34 @@ def test_the_next_run_has_the_same_instances(fake: type[FakeSwarm]) -> None:
     use(spares=1, tests=2)
     assert fake.instances[:2] == fake.instances[2:]
     assert len(set(fake.instances)) == 2
+
+
+@pytest.mark.parametrize(("spares", "tests", "work"), [(1, 1, ["create"]), (3, 2, ["create"] * 2), (0, 2, ["create", "reset"])])
+def test_no_swarm_is_prepared_that_no_test_will_use(fake: type[FakeSwarm], spares: int, tests: int, work: list[str]) -> None:
+    swarms = pool.Pool(Path("cluster.yaml"), spares, resets=True)
+    for later in reversed(range(tests)):
+        swarms.give_back(swarms.take(later))
+    # Closing would cancel needless work that has not started yet.
+    wait(swarms._ready)
+    swarms.close()
+    assert [entry.split()[0] for entry in fake.log if "remove" not in entry] == work
+
+
+def test_an_unexpected_test_gets_a_swarm_that_is_reset(fake: type[FakeSwarm]) -> None:
+    swarms = pool.Pool(Path("cluster.yaml"), 0, resets=True)
+    for _ in range(2):
+        swarms.give_back(swarms.take(0))
+    swarms.close()
+    assert fake.log == ["create 1", "reset 1", "remove 1"]
+
+
+def test_an_instance_ignores_the_cache_only_once(fake: type[FakeSwarm]) -> None:
+    fake.fails_to_reset = True
+    swarms = pool.Pool(Path("cluster.yaml"), 0, resets=True, startup=Startup(ignores_cache=True, progress=print))
+    for later in (1, 0):
+        swarms.give_back(swarms.take(later))
+    swarms.close()
+    assert fake.startups == [Startup(ignores_cache=True, progress=print), Startup()]
 
 
 def first_instance(monkeypatch: pytest.MonkeyPatch) -> str:

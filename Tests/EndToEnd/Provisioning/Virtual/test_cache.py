@@ -3,6 +3,7 @@
 import json
 import os
 import random
+import sys
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -85,6 +86,35 @@ def test_each_run_starts_from_the_set_up_and_an_edit_repeats_only_its_steps() ->
     assert on("manager-1", "ssh worker-1 hostname") == "worker-1"
     assert "mine" not in sh("lab checkpoints lab.yaml")
     sh("docker $(machine config worker-1) version")
+
+
+def test_undoing_an_edit_is_a_hit() -> None:
+    def start(version: str) -> tuple[str, str]:
+        Path("lab.yaml").write_text(SMALL + f"setup: [{{on: one, run: 'echo {version} $RANDOM$RANDOM >>built'}}]\n")
+        origin = json.loads(sh("lab up lab.yaml --format json 2>/dev/null"))
+        built = on("one", "cat built")
+        sh("lab down lab.yaml")
+        return f"{origin['origin']} {origin['setupSteps']}", built
+
+    starts = [start(version) for version in ("a", "b", "a", "b")]
+    assert [origin for origin, _ in starts] == ["new 1", "cache 1", "cache 0", "cache 0"]
+    assert [built for _, built in starts[2:]] == [built for _, built in starts[:2]]
+    assert "ago: in step 1 of the set-up, its text has changed" in sh("lab cache")
+    sh("lab cache rm small")
+    assert entries() == []
+
+
+def test_pytest_rewinds_to_the_snapshot_of_the_cache() -> None:
+    Path("lab.yaml").write_text(SMALL + "setup: [{on: one, run: touch prepared}]\n")
+    test = "(swarm): swarm['one'].succeed('test -e prepared; test ! -e dirt; touch dirt')\n"
+    Path("test_it.py").write_text(f"def test_first{test}def test_second{test}")
+    run = f"{sys.executable} -m pytest -p pytest_swarmlab.plugin --swarmlab lab.yaml"
+    assert "cluster built from scratch" in sh(run)
+    output = sh(run)
+    assert "cluster resumed from the cache" in output
+    assert "saving" not in output
+    assert "cluster built from scratch" in sh(f"{run} --swarmlab-rebuild")
+    assert len(entries()) == 1
 
 
 def test_parked_machines_leave_their_names_and_addresses_to_others() -> None:

@@ -7,7 +7,7 @@ import shlex
 import subprocess
 import threading
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
@@ -22,6 +22,9 @@ STOP_TIMEOUT = 4.0
 
 running: set[int] = set()
 """The process IDs of the programs that are running."""
+
+Progress = Callable[[str], None]
+"""Receives each line of a program's standard error."""
 
 _cancellation: ContextVar[threading.Event | None] = ContextVar("cancellation", default=None)
 
@@ -53,13 +56,18 @@ def _check_cancellation() -> None:
 class Result:
     status: int
     stdout: str
+    stderr: str
     #: Standard output and standard error, in order of arrival.
     output: str
 
 
-def capture(command: Sequence[str], title: str, timeout: float, environment: Mapping[str, str] | None = None) -> Result:
+def capture(
+    command: Sequence[str], title: str, timeout: float, environment: Mapping[str, str] | None = None, progress: Progress | None = None
+) -> Result:
     """Runs a program. Stops it if it takes too long or prints too much, with an error that begins with `title`."""
     stdout, output, end = bytearray(), bytearray(), time.monotonic() + timeout
+    stderr = bytearray()
+    reported = 0
     pipe = subprocess.PIPE
     _check_cancellation()
     process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=pipe, stderr=pipe, env=environment)
@@ -74,7 +82,10 @@ def capture(command: Sequence[str], title: str, timeout: float, environment: Map
                     if not (piece := os.read(key.fd, 1 << 16)):
                         streams.unregister(key.fileobj)
                     output += piece
-                    stdout += piece if key.fileobj is process.stdout else b""
+                    (stdout if key.fileobj is process.stdout else stderr).extend(piece)
+                while progress and (line_end := stderr.find(b"\n", reported)) >= 0:
+                    progress(_text(stderr[reported:line_end]))
+                    reported = line_end + 1
                 _check_cancellation()
                 if len(output) > MAX_OUTPUT or time.monotonic() > end:
                     reason = (
@@ -83,7 +94,7 @@ def capture(command: Sequence[str], title: str, timeout: float, environment: Map
                     raise CommandFailed(f"{title} {reason}:\n{excerpt(_text(output))}")
     finally:
         _stop(process)
-    return Result(process.returncode, _text(stdout), _text(output))
+    return Result(process.returncode, _text(stdout), _text(stderr), _text(output))
 
 
 def _stop(process: "subprocess.Popen[bytes]") -> None:
@@ -98,7 +109,7 @@ def _stop(process: "subprocess.Popen[bytes]") -> None:
             running.discard(process.pid)
 
 
-def run(*command: str, timeout: float = 900, variables: Mapping[str, str] | None = None) -> str:
+def run(*command: str, timeout: float = 900, variables: Mapping[str, str] | None = None, progress: Progress | None = None) -> str:
     """Runs a program and returns its standard output."""
     environment = of_user()
     # These differ between tests and runs, and every variable is part of the cache key of a host step.
@@ -106,9 +117,11 @@ def run(*command: str, timeout: float = 900, variables: Mapping[str, str] | None
         environment.pop(name, None)
     # Each swarm is an instance of its own, and the variable would hide them from `lab ls`.
     environment.update(variables or {}, LAB_INSTANCE="")
-    done = capture(command, shlex.join(command), timeout, environment)
+    done = capture(command, shlex.join(command), timeout, environment, progress)
     if done.status != 0:
-        raise CommandFailed(f"{shlex.join(command)} ended with {done.status}:\n{with_pytest_options(excerpt(done.output))}")
+        # JSON only repeats the message.
+        message = done.stderr if "--format=json" in command else done.output
+        raise CommandFailed(f"{shlex.join(command)} ended with {done.status}:\n{with_pytest_options(excerpt(message))}")
     return done.stdout
 
 

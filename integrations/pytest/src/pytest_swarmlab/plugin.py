@@ -9,7 +9,7 @@ import shutil
 import sys
 import time
 from collections.abc import Generator, Iterator
-from contextlib import suppress
+from contextlib import closing, contextmanager, nullcontext, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
     from .isolation import Isolation
     from .pool import Pool
+    from .startup import Startup
     from .swarm import Swarm
     from .termination import Termination
 
@@ -41,7 +42,16 @@ def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginMa
     group.addoption(
         "--swarmlab-fresh", choices=["test", "module", "session"], default="test", help="how long tests share a swarm (default: test)"
     )
-    group.addoption("--swarmlab-spares", type=int, default=1, metavar="N", help="swarms to prepare while another is tested (default: 1)")
+    group.addoption(
+        "--swarmlab-spares",
+        type=int,
+        metavar="N",
+        help="swarms to prepare while another is tested (default: 1 for light machines, 0 for virtual ones, which rewind)",
+    )
+    group.addoption("--swarmlab-rebuild", action="store_true", help="build the machines and run their set-up although they are cached")
+    group.addoption(
+        "--swarmlab-reuse", action="store_true", help="run all tests on the lab as lab up leaves it, without resets, and leave it up"
+    )
     group.addoption(
         "--swarmlab-orchestrator",
         choices=["swarmd", "engine"],
@@ -110,6 +120,11 @@ def pytest_configure(config: pytest.Config) -> None:
         return
     from .termination import Termination
 
+    if config.getoption("--swarmlab-reuse"):
+        if config.getoption("--swarmlab-rebuild"):
+            raise pytest.UsageError("--swarmlab-rebuild cannot replace the lab of --swarmlab-reuse: run lab up --recreate --fresh")
+        if config.getoption("numprocesses", None):
+            raise pytest.UsageError("the workers of pytest-xdist cannot share the lab of --swarmlab-reuse: add -n0")
     isolate(config)
     handler = config.stash[termination] = Termination()
     config.add_cleanup(lambda: handler.close(process_exits=is_main_program()))
@@ -139,8 +154,21 @@ def describe(config: pytest.Config) -> dict[str, Any]:
 
 
 def chosen_orchestrator(config: pytest.Config) -> str | None:
-    name: str | None = config.getoption("--swarmlab-orchestrator") or describe(config).get("testOrchestrator")
-    return name
+    name: str | None = config.getoption("--swarmlab-orchestrator")
+    if not name and config.getoption("--swarmlab-reuse"):
+        from .commands import CommandFailed, run
+
+        with suppress(CommandFailed, OSError):
+            for lab in json.loads(run("lab", "ls", "--format=json")):
+                if lab["name"] == describe(config).get("name") and lab.get("instance", "") == instance_of_user():
+                    name = lab["orchestrator"]
+    return name or describe(config).get("testOrchestrator")
+
+
+def instance_of_user() -> str:
+    from .environment import of_user
+
+    return of_user().get("LAB_INSTANCE", "")
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -168,34 +196,97 @@ def scope(fixture_name: str, config: pytest.Config) -> Literal["function", "modu
     return "function" if fresh == "test" else "module" if fresh == "module" else "session"
 
 
-@pytest.fixture(scope="session")
-def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
+def lab_file(config: pytest.Config) -> Path:
+    """Returns the absolute path of the lab file, because tests may change the current directory. Fails the test if it is unusable."""
     from .commands import CommandFailed, run
-    from .pool import Pool
 
-    file = request.config.getoption("--swarmlab")
+    file = config.getoption("--swarmlab")
     if not file:
         pytest.fail("the fixture `swarm` needs machines: name a lab file with --swarmlab FILE", pytrace=False)
     if not shutil.which("lab"):
         pytest.fail("the fixture `swarm` needs the program lab: install the package swarmlab, or add its folder to PATH", pytrace=False)
-    # Tests may change the current folder.
-    path = (request.config.invocation_params.dir / file).resolve()
+    path: Path = (config.invocation_params.dir / file).resolve()
     try:
         run("lab", "validate", "--file-only", str(path))
     except CommandFailed as error:
         raise pytest.fail.Exception(str(error), pytrace=False) from None
-    # A spare only pays if every test gets a fresh swarm.
-    resets = request.config.getoption("--swarmlab-fresh") == "test"
-    spares = max(0, request.config.getoption("--swarmlab-spares")) if resets else 0
-    orchestrator = chosen_orchestrator(request.config)
-    start = ["run", "--keep"] if request.config.getoption("--swarmlab-steps") else ["up"]
-    start += [f"--allow={target}" for target in request.config.getoption("--swarmlab-allow") or ["none"]]
-    if request.config.getoption("--swarmlab-faithful"):
-        start.append("--faithful")
-    pool = Pool(path, spares, resets, start=start + ([f"--orchestrator={orchestrator}"] if orchestrator else []))
-    request.config.stash[termination].pool = pool
+    return path
+
+
+def startup_of(config: pytest.Config) -> Startup:
+    from .startup import Startup
+
+    options = [f"--allow={target}" for target in config.getoption("--swarmlab-allow") or ["none"]]
+    if config.getoption("--swarmlab-faithful"):
+        options.append("--faithful")
+    if orchestrator := chosen_orchestrator(config):
+        options.append(f"--orchestrator={orchestrator}")
+    return Startup(
+        options,
+        runs_steps=config.getoption("--swarmlab-steps"),
+        ignores_cache=config.getoption("--swarmlab-rebuild"),
+        progress=(lambda line: announce(config, line)) if config.getoption("verbose") >= 0 else None,
+    )
+
+
+def announce(config: pytest.Config, line: str) -> None:
+    """Prints a line while output is not captured. The workers of pytest-xdist have no terminal."""
+    if reporter := config.pluginmanager.get_plugin("terminalreporter"):
+        reporter.write_line(f"swarmlab: {line}")
+        reporter.flush()
+
+
+@contextmanager
+def starting(request: pytest.FixtureRequest, *, is_first: bool) -> Iterator[None]:
+    """Turns an error of `lab` into a failure of the test. The first swarm shows its progress, and ends the run if it fails."""
+    from .commands import CommandFailed
+
+    capture = request.config.pluginmanager.get_plugin("capturemanager")
+    try:
+        with capture.global_and_fixture_disabled() if capture and is_first else nullcontext():
+            yield
+    except CommandFailed as error:
+        if is_first:
+            request.session.shouldfail = "the lab does not come up"
+        raise pytest.fail.Exception(str(error), pytrace=False) from None
+
+
+def later_tests(request: pytest.FixtureRequest) -> int:
+    """Returns the number of tests after the current one that need a swarm."""
+    items = request.session.items
+    if request.node not in items:
+        return 0
+    return sum("_swarmlab_swarm" in getattr(item, "fixturenames", ()) for item in items[items.index(request.node) + 1 :])
+
+
+@pytest.fixture(scope="session")
+def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
+    from .pool import Pool
+
+    config = request.config
+    path = lab_file(config)
+    is_per_test = config.getoption("--swarmlab-fresh") == "test"
+    rewinds = describe(config).get("savesMemory", False)
+    spares = config.getoption("--swarmlab-spares")
+    if spares is None:
+        # A rewind is faster than a second set-up.
+        spares = 0 if rewinds else 1
+    pool = Pool(path, max(0, spares) if is_per_test else 0, is_per_test and rewinds, startup=startup_of(config))
+    config.stash[termination].pool = pool
     yield pool
     pool.close()
+
+
+@pytest.fixture(scope="session")
+def _swarmlab_reused(request: pytest.FixtureRequest) -> Iterator[Swarm]:
+    """The lab of --swarmlab-reuse."""
+    from .swarm import Swarm
+
+    with closing(Swarm(lab_file(request.config), instance_of_user())) as swarm:
+        with starting(request, is_first=True):
+            swarm.create(False, startup_of(request.config))
+            announce(request.config, str(swarm.origin))
+        yield swarm
 
 
 @pytest.fixture(scope=scope)
@@ -212,25 +303,31 @@ def _swarmlab_first(request: pytest.FixtureRequest) -> None:
 
 
 @pytest.fixture(scope=scope)
-def _swarmlab_swarm(request: pytest.FixtureRequest, swarmlab_pool: Pool) -> Iterator[Swarm]:
+def _swarmlab_swarm(request: pytest.FixtureRequest) -> Iterator[Swarm]:
     """Takes a swarm, and points Docker clients at it. It has a private name because projects override `swarm`."""
-    from .commands import CommandFailed
     from .environment import applied
 
-    try:
-        swarm = swarmlab_pool.take()
-    except CommandFailed as error:
-        if not swarmlab_pool.works:
-            request.session.shouldfail = "the lab does not come up"
-        raise pytest.fail.Exception(str(error), pytrace=False) from None
-    request.config.stash[current] = swarm
-    with applied(swarm.environment_changes):
-        yield swarm
-    del request.config.stash[current]
+    reuses = request.config.getoption("--swarmlab-reuse")
+    with nullcontext(request.getfixturevalue("_swarmlab_reused")) if reuses else from_pool(request) as swarm:
+        request.config.stash[current] = swarm
+        with applied(swarm.environment_changes):
+            yield swarm
+        del request.config.stash[current]
+
+
+@contextmanager
+def from_pool(request: pytest.FixtureRequest) -> Iterator[Swarm]:
+    pool: Pool = request.getfixturevalue("swarmlab_pool")
+    is_first = not pool.works
+    with starting(request, is_first=is_first):
+        swarm = pool.take(later_tests(request))
+        if is_first:
+            announce(request.config, str(swarm.origin))
+    yield swarm
     if request.config.stash.get(kept, None) is swarm:
-        swarmlab_pool.leave(swarm)
+        pool.leave(swarm)
     else:
-        swarmlab_pool.give_back(swarm)
+        pool.give_back(swarm)
 
 
 # The newer `wrapper=True` would break every test run with the pluggy of Debian 12.
@@ -246,6 +343,7 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
     item.stash[current] = swarm
     if report.failed:
         mask_secrets(report, swarm, item.config)
+        report.sections.append(("origin of the swarm", str(swarm.origin)))
     # The journals begin with the fixtures, which often deploy the service.
     start = item.stash.setdefault(started, call.start)
     if report.failed and report.when != "teardown":
@@ -296,7 +394,10 @@ def add_evidence(report: pytest.TestReport, swarm: Swarm, config: pytest.Config,
             (folder / "failure.txt").write_text(f"{summary}\n{report.longreprtext}\n")
     except (CommandFailed, OSError) as error:
         report.sections.append(("swarm", f"no evidence: {error}"))
-    if checkpoint or config.getoption("--swarmlab-keep"):
+    login = swarm.command("ssh", *(machine.name for machine in swarm.machines[:1]))
+    commands = f"Log in: {shlex.join(login)}\nSee it: {shlex.join(swarm.command('open'))}\nRemove it: {shlex.join(swarm.command('down'))}"
+    if config.getoption("--swarmlab-reuse"):
+        report.sections.append(("the swarm stays up", commands))
+    elif checkpoint or config.getoption("--swarmlab-keep"):
         config.stash[kept] = swarm
-        lab = shlex.join(["--instance", swarm.instance, str(swarm.file)])
-        report.sections.append(("the swarm remains until the next test run", f"See it: lab open {lab}\nRemove it: lab down {lab}"))
+        report.sections.append(("the swarm remains until the next test run", commands))

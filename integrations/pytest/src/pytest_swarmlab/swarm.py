@@ -18,6 +18,7 @@ from .commands import CommandFailed, run
 from .folders import Folder
 from .machine import Machine
 from .shell import TIMEOUT
+from .startup import Origin, Startup
 from .task import Task
 from .watch import Watch
 from .writes import Read, Write, Writes
@@ -30,6 +31,8 @@ Machines = str | Machine | Iterable[str | Machine]
 
 FRESH = "pytest-fresh"
 """The checkpoint of a swarm that no test has used."""
+STARTUP_TIMEOUT = 4 * 3600.0
+"""Seconds for the set-up or the steps, each of which has its own limit in `lab`."""
 MANAGER_TIMEOUT = 20.0
 """Seconds until the next manager is asked."""
 
@@ -41,8 +44,12 @@ class Swarm:
     """A lab that is up."""
 
     def __init__(self, file: Path, instance: str) -> None:
+        """An empty `instance` stands for the user's own store."""
         self.file = file
         self.instance = instance
+        self._instance_options = ["--instance", instance] if instance else []
+        #: None until the lab is up.
+        self.origin: Origin | None = None
         #: The default for commands and watches, from the lab file.
         self.strict = True
         self._folder = Folder()
@@ -58,23 +65,39 @@ class Swarm:
 
     def lab(self, verb: str, *arguments: str) -> str:
         """Runs a command of `lab` on this swarm."""
-        return run("lab", verb, "--instance", self.instance, str(self.file), *arguments)
+        return run(*self.command(verb, *arguments))
 
-    def create(self, with_checkpoint: bool = False, *, start: Sequence[str] = ("up",)) -> None:
-        """Brings the lab up with the verb and the options in `start`."""
-        description = json.loads(run("lab", "validate", "--file-only", "--format", "json", str(self.file)))
+    def command(self, verb: str, *arguments: str) -> list[str]:
+        """Returns a command line of `lab` for this swarm."""
+        return ["lab", verb, *self._instance_options, str(self.file), *arguments]
+
+    def create(self, with_checkpoint: bool, startup: Startup) -> None:
+        """Brings the lab up."""
+        description = json.loads(run("lab", "validate", "--file-only", "--format=json", str(self.file)))
         self.strict = description["strict"]
-        self.lab(*start)
+        options = [*startup.options, "--format=json"]
+        if startup.ignores_cache:
+            options.append("--fresh")
+        if with_checkpoint and not startup.runs_steps:
+            options.append(f"--checkpoint={FRESH}")
+        result = json.loads(run(*self.command("up", *options), timeout=STARTUP_TIMEOUT, progress=startup.progress))
+        self.origin = Origin(result["origin"], result["age"], result["setupSteps"])
+        self.can_reset = with_checkpoint
+        if startup.runs_steps:
+            self._run_steps(startup)
         # `lab` has added its context to the user's configuration, which tests do not see.
         if isolated := environment.applied_value("DOCKER_CONFIG"):
-            client_config.link_context(environment.of_user(), Path(isolated), f"lab-{description['name']}.{self.instance}")
+            context = ".".join(filter(None, [f"lab-{description['name']}", self.instance]))
+            client_config.link_context(environment.of_user(), Path(isolated), context)
         self._refresh()
-        if with_checkpoint:
+
+    def _run_steps(self, startup: Startup) -> None:
+        run(*self.command("run", *startup.options), timeout=STARTUP_TIMEOUT)
+        if self.can_reset:
             try:
-                self.lab("checkpoint", "--when-idle", "--with-memory", FRESH)
+                self.lab("checkpoint", "--when-idle", FRESH)
             except CommandFailed:
-                return  # a rewind of light machines would end what the steps have started
-            self.can_reset = True
+                self.can_reset = False  # a step has left a machine paused or suspended
 
     def reset(self) -> None:
         """Returns to the state after `create`."""
@@ -83,6 +106,11 @@ class Swarm:
     def remove(self) -> None:
         self.disconnect(*self._addresses)
         self.lab("down")
+        self._folder.cleanup()
+
+    def close(self) -> None:
+        """Releases the connections and temporary files, and leaves the lab up."""
+        self.disconnect(*self._addresses)
         self._folder.cleanup()
 
     def _refresh(self) -> None:
@@ -106,14 +134,14 @@ class Swarm:
 
     def load(self, image: str) -> None:
         """Makes an image of the local Docker or Podman available to the machines of this swarm."""
-        run("lab", "load", "--instance", self.instance, image)
+        run("lab", "load", *self._instance_options, f"--lab={self.file}", image)
 
     def deploy(
         self, file: str | Path, *overrides: str | Path, name: str | None = None, env: Mapping[str, str] | None = None, timeout: float = 300
     ) -> None:
         """Deploys a Compose file as `lab try` does, and waits until every service runs. A second call updates the services."""
         options = [f"--compose-file={path}" for path in (file, *overrides)] + ([f"--name={name}"] if name else [])
-        command = ["lab", "deploy", "--instance", self.instance, str(self.file), f"--timeout={_duration(timeout)}", *options]
+        command = self.command("deploy", f"--timeout={_duration(timeout)}", *options)
         run(*command, timeout=timeout + 900, variables=env)
 
     def checkpoint(self, name: str) -> None:
@@ -208,7 +236,7 @@ class Swarm:
     def wait_for_service(self, name: str, replicas: int | None = None, timeout: float = TIMEOUT) -> None:
         """Waits until a service runs steadily, with this number of tasks or with all. Fails if its update is paused or rolled back."""
         options = [f"--timeout={_duration(timeout)}"] + ([] if replicas is None else [f"--replicas={replicas}"])
-        run("lab", "wait", "--instance", self.instance, *options, str(self.file), name, timeout=timeout + 900)
+        run(*self.command("wait", *options, name), timeout=timeout + 900)
 
     def wait_for_log(self, service: str, pattern: str, timeout: float = TIMEOUT) -> str:
         """Waits for a line in `logs` in which a regular expression finds something, and returns that line."""

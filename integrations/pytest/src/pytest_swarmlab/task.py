@@ -27,7 +27,7 @@ class Task(Shell):
         script = f"printf {shlex.quote(MARK)}\n{STRICT if strict else ''}{command}"
         result = self.machine._run(shlex.join(["docker", "exec", self.container, "sh", "-c", script]), timeout, strict=strict)
         self._has_shell = MARK in result.stdout
-        return Result(result.status, result.stdout.replace(MARK, "", 1), result.output.replace(MARK, "", 1))
+        return Result(result.status, *(text.replace(MARK, "", 1) for text in (result.stdout, result.stderr, result.output)))
 
     def _is_lost(self, result: Result) -> bool:
         return not self._has_shell

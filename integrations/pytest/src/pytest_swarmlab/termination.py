@@ -79,7 +79,7 @@ class Termination:
             _send(process, signal.SIGKILL)
         pool, self.pool = self.pool, None
         for swarm in pool.swarms if pool else []:
-            removal = shlex.join(["lab", "down", "--instance", swarm.instance, str(swarm.file)])
+            removal = shlex.join(swarm.command("down"))
             # The pause lets the killed commands release the lab.
             script = f"(sleep 1; {removal}) </dev/null >/dev/null 2>&1 &"
             environment = of_user()

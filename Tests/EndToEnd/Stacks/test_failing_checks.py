@@ -76,8 +76,8 @@ ROWS: list[tuple[str, Callable[[Swarm, Machine], object], str]] = [
 
 # These change or read something, and decide nothing. `slow`, `fill`, `stall` and `clock` share the code of `partition`.
 NO_CHECKS = """
-address checkpoint clock copy_from_host copy_from_machine create disconnect docker environment_changes evidence fill ip is_connected kill lab
-leader load machines mask remove report reset restore rewind slow stall start stop
+address checkpoint clock close command copy_from_host copy_from_machine create disconnect docker environment_changes evidence fill ip
+is_connected kill lab leader load machines mask remove report reset restore rewind slow stall start stop
 """
 
 

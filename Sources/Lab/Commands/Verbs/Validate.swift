@@ -40,9 +40,13 @@ struct Validate: AsyncParsableCommand {
             flags.isFaithful = UpOptions.wantsFaithfulSwarms ? true : nil
             flags.defaultOrchestrator = testOrchestrator
             let settings = try await LabSettings.resolve(flags, for: found, storedIn: nil, on: options.fleet())
+            let areVirtual = lab.machines.map(\.request).allSatisfy {
+                !$0.isContainer && (try? DriverKind(name: $0.driverName)) == .libvirt
+            }
+            let savesMemory = settings.capabilities.savesMemory && areVirtual
             return Terminal.print(
                 #"{"name": "\#(lab.name)", "steps": \#(lab.steps.count), "strict": \#(lab.isStrict), "#
-                    + #""faithful": \#(settings.isFaithful), "savesMemory": \#(settings.capabilities.savesMemory), "#
+                    + #""faithful": \#(settings.isFaithful), "savesMemory": \#(savesMemory), "#
                     + #""testOrchestrator": "\#(settings.orchestrator.rawValue)"}"#
             )
         }

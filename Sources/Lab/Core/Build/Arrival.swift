@@ -20,3 +20,12 @@ public struct Arrival: Sendable {
     /// True if this command has created the machines, so that they hold none of the user's changes.
     var isPristine: Bool { method == .recreate }
 }
+
+extension SnapshotManager {
+    /// Creates a checkpoint of a lab that has just come up. New machines share the cache's snapshot, which takes no time.
+    public func create(_ name: String, at arrival: Arrival) async throws {
+        try Self.validate(name)
+        if arrival.isPristine, try shareCacheSnapshot(Request(kind: .manual, name: name)) { return }
+        try await create(name, whenIdle: true)
+    }
+}

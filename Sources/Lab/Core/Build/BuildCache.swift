@@ -12,9 +12,9 @@ struct BuildCache: Sendable {
     struct Lookup: Sendable {
         /// The route from the restored snapshot; nil if the lab is still down.
         var route: Route?
-        /// When the restored machines were built.
+        /// The time at which the restored machines were built.
         var built: Date?
-        /// Why steps have to run.
+        /// The reason why steps have to run.
         var missReason: String?
     }
 

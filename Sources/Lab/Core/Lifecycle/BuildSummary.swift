@@ -6,7 +6,7 @@ public struct BuildSummary: Sendable, Equatable {
     public var started: [String] = []
     public var resumed: [String] = []
     public var provisioned: [String] = []
-    /// When the machines were built, if they came from the cache.
+    /// The time at which the machines were built, if they came from the cache.
     public var cacheDate: Date?
     /// The number of steps of the set-up that have run.
     public var setupSteps = 0

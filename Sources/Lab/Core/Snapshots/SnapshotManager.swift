@@ -71,13 +71,6 @@ public struct SnapshotManager: Sendable {
         return try await take(Request(kind: .manual, name: name, waitsUntilIdle: whenIdle))
     }
 
-    /// Creates a checkpoint of a lab that has just come up. New machines share the cache's snapshot, which takes no time.
-    public func create(_ name: String, at arrival: Arrival) async throws {
-        try Self.validate(name)
-        if arrival.isPristine, try shareCacheSnapshot(Request(kind: .manual, name: name)) { return }
-        try await create(name, whenIdle: true)
-    }
-
     /// - Throws: ``LabError`` if a user may not give a checkpoint this name.
     public static func validate(_ name: String) throws {
         guard Names.isCheckpoint(name) else {

@@ -23,6 +23,15 @@ import Testing
         #expect(outcome.output == #"{"lab":"j"}"# + "\n")
     }
 
+    @Test(arguments: [("libvirt", true), ("lxc", false)])
+    func `validate says whether a checkpoint can save the memory of all machines`(driver: String, saves: Bool) async throws {
+        let fixture = try CommandLineFixture()
+        defer { fixture.end() }
+        let file = try fixture.file("{name: j, machines: {a: manager, b: {driver: \(driver)}}}")
+        #expect(
+            await fixture.lab("validate", file, "--file-only", "--format", "json").output.contains(#""savesMemory": \#(saves)"#))
+    }
+
     @Test func `exec reports each machine, also one that is gone`() async throws {
         let fleet = FakeFleet { machine, _ in
             guard machine == "manager-1" else { throw FakeError("no such machine") }

@@ -42,7 +42,9 @@ struct UpgradeTests {
         try await manager.sh("docker swarm init")
         let command = "docker swarm join --token \(try await cluster.token(role)) \(manager.address):2377"
         let join = try await other.attempt(command)
-        #expect(join.errorText.contains(isNewer ? "upgrade the managers" : "machine upgrade"), "\(join.errorText)")
+        // An older manager gives the advice in its own words, which differ before 9c9f9315.
+        let advice = isNewer ? ["machine upgrade", "upgrade the managers"] : ["machine upgrade"]
+        #expect(advice.contains { join.errorText.contains($0) }, "\(join.errorText)")
         try await (isNewer ? manager : other).upgradeSwarmd()
         try await eventually("the node joins") { try await other.attempt(command).succeeded }
     }

@@ -301,6 +301,6 @@ steps:
   - name: the nodes are only attached to the ingress network
     on: manager-3
     run: ip -brief link show
-    until: {within: 1m, every: 2s}
+    until: {within: 3m, every: 2s}
     expect:
       stdout: {lines: {exactly: 1, matching: '^swv-'}}

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-import json
 import os
 import shlex
-import shutil
 import sys
 import time
 from collections.abc import Generator, Iterator
 from contextlib import closing, contextmanager, nullcontext, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Literal
 
 import pytest
 
@@ -21,7 +19,6 @@ if TYPE_CHECKING:
 
     from .isolation import Isolation
     from .pool import Pool
-    from .startup import Startup
     from .swarm import Swarm
     from .termination import Termination
 
@@ -30,7 +27,6 @@ termination: pytest.StashKey[Termination] = pytest.StashKey()
 kept = pytest.StashKey["Swarm"]()
 started = pytest.StashKey[float]()
 current = pytest.StashKey["Swarm"]()
-description = pytest.StashKey[dict[str, Any]]()
 
 #: The report of a failed test has this many of the last lines of each service.
 MAX_SERVICE_LINES = 100
@@ -138,45 +134,16 @@ def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, o
         isolate(collector.config)
 
 
-def describe(config: pytest.Config) -> dict[str, Any]:
-    """Returns what `lab validate` says about the lab file; nothing if that fails, which the fixture reports."""
-    file = config.getoption("--swarmlab")
-    if description not in config.stash:
-        config.stash[description] = {}
-        if file:
-            from .commands import CommandFailed, run
-
-            with suppress(CommandFailed, OSError):
-                config.stash[description] = json.loads(
-                    run("lab", "validate", "--file-only", "--format", "json", str(config.invocation_params.dir / file))
-                )
-    return config.stash[description]
-
-
-def chosen_orchestrator(config: pytest.Config) -> str | None:
-    name: str | None = config.getoption("--swarmlab-orchestrator")
-    if not name and config.getoption("--swarmlab-reuse"):
-        from .commands import CommandFailed, run
-
-        with suppress(CommandFailed, OSError):
-            for lab in json.loads(run("lab", "ls", "--format=json")):
-                if lab["name"] == describe(config).get("name") and lab.get("instance", "") == instance_of_user():
-                    name = lab["orchestrator"]
-    return name or describe(config).get("testOrchestrator")
-
-
-def instance_of_user() -> str:
-    from .environment import of_user
-
-    return of_user().get("LAB_INSTANCE", "")
-
-
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionstart(session: pytest.Session) -> None:
     """Says which orchestrator decides on the results of the tests."""
     config = session.config
     reporter = config.pluginmanager.get_plugin("terminalreporter")
-    if reporter is None or not describe(config):
+    if reporter is None or not config.getoption("--swarmlab"):
+        return
+    from .session import chosen_orchestrator, describe
+
+    if not describe(config):
         return
     swarm = "Docker's Swarm mode" if chosen_orchestrator(config) == "engine" else "swarmd"
     is_faithful = config.getoption("--swarmlab-faithful") or describe(config).get("faithful")
@@ -196,82 +163,19 @@ def scope(fixture_name: str, config: pytest.Config) -> Literal["function", "modu
     return "function" if fresh == "test" else "module" if fresh == "module" else "session"
 
 
-def lab_file(config: pytest.Config) -> Path:
-    """Returns the absolute path of the lab file, because tests may change the current directory. Fails the test if it is unusable."""
-    from .commands import CommandFailed, run
-
-    file = config.getoption("--swarmlab")
-    if not file:
-        pytest.fail("the fixture `swarm` needs machines: name a lab file with --swarmlab FILE", pytrace=False)
-    if not shutil.which("lab"):
-        pytest.fail("the fixture `swarm` needs the program lab: install the package swarmlab, or add its folder to PATH", pytrace=False)
-    path: Path = (config.invocation_params.dir / file).resolve()
-    try:
-        run("lab", "validate", "--file-only", str(path))
-    except CommandFailed as error:
-        raise pytest.fail.Exception(str(error), pytrace=False) from None
-    return path
-
-
-def startup_of(config: pytest.Config) -> Startup:
-    from .startup import Startup
-
-    options = [f"--allow={target}" for target in config.getoption("--swarmlab-allow") or ["none"]]
-    if config.getoption("--swarmlab-faithful"):
-        options.append("--faithful")
-    if orchestrator := chosen_orchestrator(config):
-        options.append(f"--orchestrator={orchestrator}")
-    return Startup(
-        options,
-        runs_steps=config.getoption("--swarmlab-steps"),
-        ignores_cache=config.getoption("--swarmlab-rebuild"),
-        progress=(lambda line: announce(config, line)) if config.getoption("verbose") >= 0 else None,
-    )
-
-
-def announce(config: pytest.Config, line: str) -> None:
-    """Prints a line while output is not captured. The workers of pytest-xdist have no terminal."""
-    if reporter := config.pluginmanager.get_plugin("terminalreporter"):
-        reporter.write_line(f"swarmlab: {line}")
-        reporter.flush()
-
-
-@contextmanager
-def starting(request: pytest.FixtureRequest, *, is_first: bool) -> Iterator[None]:
-    """Turns an error of `lab` into a failure of the test. The first swarm shows its progress, and ends the run if it fails."""
-    from .commands import CommandFailed
-
-    capture = request.config.pluginmanager.get_plugin("capturemanager")
-    try:
-        with capture.global_and_fixture_disabled() if capture and is_first else nullcontext():
-            yield
-    except CommandFailed as error:
-        if is_first:
-            request.session.shouldfail = "the lab does not come up"
-        raise pytest.fail.Exception(str(error), pytrace=False) from None
-
-
-def later_tests(request: pytest.FixtureRequest) -> int:
-    """Returns the number of tests after the current one that need a swarm."""
-    items = request.session.items
-    if request.node not in items:
-        return 0
-    return sum("_swarmlab_swarm" in getattr(item, "fixturenames", ()) for item in items[items.index(request.node) + 1 :])
-
-
 @pytest.fixture(scope="session")
 def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     from .pool import Pool
+    from .session import describe, lab_file, startup_of
 
     config = request.config
     path = lab_file(config)
     is_per_test = config.getoption("--swarmlab-fresh") == "test"
-    rewinds = describe(config).get("savesMemory", False)
     spares = config.getoption("--swarmlab-spares")
     if spares is None:
         # A rewind is faster than a second set-up.
-        spares = 0 if rewinds else 1
-    pool = Pool(path, max(0, spares) if is_per_test else 0, is_per_test and rewinds, startup=startup_of(config))
+        spares = 0 if describe(config).get("savesMemory") else 1
+    pool = Pool(path, max(0, spares) if is_per_test else 0, is_per_test, startup=startup_of(config))
     config.stash[termination].pool = pool
     yield pool
     pool.close()
@@ -280,6 +184,7 @@ def swarmlab_pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
 @pytest.fixture(scope="session")
 def _swarmlab_reused(request: pytest.FixtureRequest) -> Iterator[Swarm]:
     """The lab of --swarmlab-reuse."""
+    from .session import announce, instance_of_user, lab_file, starting, startup_of
     from .swarm import Swarm
 
     with closing(Swarm(lab_file(request.config), instance_of_user())) as swarm:
@@ -317,6 +222,8 @@ def _swarmlab_swarm(request: pytest.FixtureRequest) -> Iterator[Swarm]:
 
 @contextmanager
 def from_pool(request: pytest.FixtureRequest) -> Iterator[Swarm]:
+    from .session import announce, later_tests, starting
+
     pool: Pool = request.getfixturevalue("swarmlab_pool")
     is_first = not pool.works
     with starting(request, is_first=is_first):
@@ -360,7 +267,11 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
     yield
     if token:
         terminalreporter.write_line(f"::{token}::")
-    if file and not config.getoption("--swarmlab-steps") and (count := describe(config).get("steps")):
+    if not file or config.getoption("--swarmlab-steps"):
+        return
+    from .session import describe
+
+    if count := describe(config).get("steps"):
         terminalreporter.write_line(f"swarmlab: skipped the {count} steps of {file}; --swarmlab-steps runs them before the tests")
 
 

@@ -55,7 +55,7 @@ class Pool:
             self._remove(swarm)
             raise
         self.works = True
-        # If the checkpoint has failed, there is no need to try again.
+        # Light machines cannot save their memory, and there is no need to try again.
         self._resets = self._resets and swarm.can_reset
         return swarm
 

@@ -75,6 +75,8 @@ class Swarm:
         """Brings the lab up."""
         description = json.loads(run("lab", "validate", "--file-only", "--format=json", str(self.file)))
         self.strict = description["strict"]
+        # A rewind of light machines would end what the set-up and the steps have started.
+        with_checkpoint = with_checkpoint and description["savesMemory"]
         options = [*startup.options, "--format=json"]
         if startup.ignores_cache:
             options.append("--fresh")

@@ -132,7 +132,7 @@ def test_a_redirect_to_https_does_not_hide_an_outage(stack: str, service: str, p
 def test_a_probe_that_does_not_need_its_service_is_refused() -> None:
     choose("cascade")
     done = lab("try", "compose.yaml", "--survive", *ALONE, "--probe=web=:80/status")
-    assert (done.returncode, "answers with 200 also while web is away" in done.stderr) == (2, True), done.stderr
+    assert (done.returncode, "answers with 200 also while web is down" in done.stderr) == (2, True), done.stderr
 
 
 def test_a_password_of_the_proxy_counts_only_with_the_login() -> None:

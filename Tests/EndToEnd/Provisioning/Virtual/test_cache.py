@@ -34,6 +34,14 @@ SMALL = "name: small\nmachines: {one: {role: none, memory: 512, disks: [1G], net
 VOLUMES = "ls /var/lib/libvirt/images/swarmlab | grep = || :"
 
 
+@pytest.fixture(scope="module", autouse=True)
+def no_shared_images() -> Iterator[None]:
+    """Hides the images that other tiers load for all labs meanwhile, because they are part of every cache key."""
+    sh('mkdir -p "$MACHINE_CACHE_PATH/loaded"; mount -t tmpfs tmpfs "$MACHINE_CACHE_PATH/loaded"')
+    yield
+    sh('umount --lazy "$MACHINE_CACHE_PATH/loaded"')
+
+
 @pytest.fixture(autouse=True)
 def empty_cache(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Emptying the cache must leave nothing of it."""

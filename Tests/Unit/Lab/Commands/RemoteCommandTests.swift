@@ -115,9 +115,11 @@ import Testing
         for verb in LabCommand.configuration.subcommands where verb is any LabVerb.Type {
             let options = verb.helpMessage(columns: 200).matches(of: /(--[a-z-]+) <(?:file|folder|scripts)>/).map { String($0.1) }
             guard !options.isEmpty else { continue }
-            let words = (arguments[verb._commandName] ?? []) + Set(options).flatMap { [$0, "path\($0)"] }
-            let use = try #require(try verb.parse(words) as? any LabVerb).remote
             for option in options {
+                // lab evidence --mask writes no artifacts.
+                let given = Set(options).subtracting(["--mask"]).union([option])
+                let words = (arguments[verb._commandName] ?? []) + given.flatMap { [$0, "path\($0)"] }
+                let use = try #require(try verb.parse(words) as? any LabVerb).remote
                 #expect((use.reads + use.writes).contains("path\(option)"), "\(verb._commandName) \(option)")
             }
             count += 1
